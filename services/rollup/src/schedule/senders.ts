@@ -1,3 +1,4 @@
+import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 import type { SourceStage } from '@tandem/rules/evaluate';
 import type { PlannedGroup } from '@tandem/rules/groups';
 
@@ -29,6 +30,8 @@ export class Senders {
   watermarkMs = -Infinity;
   /** Tandem was at work until this time at least, although the replayed records may end sooner. */
   #workedMs = -Infinity;
+  /** By this time, all queues of a sender that is back have resumed. At the first start none has been turned away. */
+  #queuesBackMs = -Infinity;
   #surveyedMs: number | undefined;
 
   get size(): number {
@@ -70,9 +73,16 @@ export class Senders {
     }
     this.#surveyedMs = undefined;
     sender.note(delivery);
-    const isOnTime = !sender.hasBacklog && sender.delayMs <= USUAL_DELAY_MS;
-    if (hasSamples(delivery) && (isOnTime || sender.completeMs(-Infinity) >= this.resumedMs)) sender.owesOutage = false;
+    if (hasSamples(delivery) && this.#hasCaughtUp(sender, delivery)) sender.owesOutage = false;
     return sender;
+  }
+
+  #hasCaughtUp(sender: SenderClock, { newestMs, receivedAtMs }: Delivery): boolean {
+    if (sender.completeMs(-Infinity) >= this.resumedMs) return true;
+    if (sender.hasBacklog) return false;
+    // One exporter with old timestamps gives its sender a long delay for good, so in the end a fresh sample is enough.
+    const delayMs = receivedAtMs < this.#queuesBackMs ? sender.delayMs : receivedAtMs - newestMs;
+    return delayMs <= USUAL_DELAY_MS;
   }
 
   /** Notes that some senders will not come back. */
@@ -115,6 +125,7 @@ export class Senders {
     if (pauseMs > PAUSE_MS) {
       this.resumedMs = horizonMs;
       this.retriedMs = horizonMs + Math.min(pauseMs, LONGEST_BACKOFF_MS) + USUAL_DELAY_MS;
+      if (pauseMs < Infinity) this.#queuesBackMs = horizonMs + QUEUES_APART_MS;
       const lastMs = Math.max(this.horizonMs - USUAL_DELAY_MS, this.#workedMs);
       for (const sender of this.#byKey.values()) sender.owesOutage ||= !sender.hasBacklog && !sender.isBehind(lastMs);
     }
@@ -148,6 +159,7 @@ export class Senders {
     this.horizonMs = Math.max(this.horizonMs, previous.horizonMs);
     this.resumedMs = previous.resumedMs;
     this.retriedMs = previous.retriedMs;
+    this.#queuesBackMs = previous.#queuesBackMs;
     for (const [key, sender] of this.#byKey) {
       const { owesOutage = false, passedMs } = previous.#byKey.get(key) ?? {};
       Object.assign(sender, { owesOutage, passedMs });

@@ -43,6 +43,28 @@ describe('with max_delay', () => {
     });
   });
 
+  describe('an exporter whose timestamps are ten minutes old', () => {
+    const queues = pair('c', 0, [...targets('x', 5, 0), { metric: 'cloud', every: 5, age: 600 }], batched);
+
+    test('delays no alert after the first start', async () => {
+      const stage = stageOf(queues);
+      await stage.run(async () => {
+        await stage.passTo(20, 5);
+        await stage.passTo(70, 5, within(stage, 'Low', 11));
+      });
+    });
+
+    test('delays no alert once all queues have had the time to resume after an outage', async () => {
+      const stage = stageOf(queues.map((queue) => ({ ...queue, arrival: stalled(40, 85) })));
+      await stage.run(async () => {
+        await stage.passTo(40, 5);
+        await stage.restartAt(80);
+        await stage.passTo(120, 5);
+        await stage.passTo(160, 5, within(stage, 'Low', 11));
+      });
+    });
+  });
+
   test('the backlog of an outage is still waited for', async () => {
     const stage = stageOf(pair('c', 0, targets('x', 5, 0), stalled(20, 75)));
     await stage.run(async () => {

@@ -14,6 +14,8 @@ export interface Target {
   readonly absent?: readonly [from: number, until: number];
   /** Whether discovery removes it. Prometheus then writes the marker two intervals after its time. */
   readonly isRemoved?: boolean;
+  /** The exporter sets timestamps that are this much older than the scrape. */
+  readonly age?: number;
 }
 
 /** One queue of a replica. */
@@ -60,7 +62,7 @@ export function requestsOf(queues: readonly Queue[]): Request[] {
 
 /** The second replica scrapes six tenths of an interval after the first, which is the soonest that a seam may come. */
 function scrapesOf(target: Target, { replica, until }: Queue): Scraped[] {
-  const { metric, every, offset = 0, absent = [0, 0], isRemoved = false } = target;
+  const { metric, every, offset = 0, absent = [0, 0], isRemoved = false, age = 0 } = target;
   const [goneFrom, goneUntil] = absent;
   const scrapes: Scraped[] = [];
   for (let at = 1 + offset + (replica === 'a' ? 0 : Math.ceil(0.6 * every)); at < until; at += every) {
@@ -69,7 +71,7 @@ function scrapesOf(target: Target, { replica, until }: Queue): Scraped[] {
     const writtenAt = isStale && isRemoved ? at + 2 * every : at;
     if (!isStale || isFirstMiss) scrapes.push({ metric, instance: `${every}+${offset}`, at, isStale, writtenAt });
   }
-  return scrapes;
+  return scrapes.map((scrape) => ({ ...scrape, at: scrape.at - age }));
 }
 
 /** Returns the record that ingest writes for a request. The sender's clock is off by `off` seconds. */
