@@ -1,4 +1,4 @@
-import type { Cohort } from './cohorts.ts';
+import type { Cohort, Scrape } from './cohorts.ts';
 import { type Disagreement, disagreementsOf } from './disagreements.ts';
 import type { OutputView } from './output-view.ts';
 
@@ -37,6 +37,24 @@ export class Neighbours {
     return all.flatMap(([other, one]) => (other === cohort ? [] : [one]));
   }
 
+  /**
+   * Checks whether the elected replica had gone on with another version of a cohort when a standby scraped it. Suppose
+   * that it has the old labels until 12:00 and the new ones from 12:01, and that the standby follows at 12:03. The
+   * standby's scrapes of the old version after 12:01 would then stand beside the new one, in whatever order they came.
+   */
+  wasReplaced(cohort: Cohort, standby: string, { timeMs }: Scrape): boolean {
+    const { elected } = this.#view.situation;
+    const lastMs = dataOf(cohort, elected).findLast((scrape) => scrape.timeMs <= timeMs)?.timeMs ?? -Infinity;
+    return this.#cohorts.some((other) => {
+      const own = other === cohort ? [] : dataOf(other, elected);
+      const begunMs = own[0]?.timeMs ?? Infinity;
+      // If the recent records no longer show the old version's end, they do not show the new one's beginning either.
+      const hasReplaced = lastMs === -Infinity || (lastMs < begunMs && begunMs <= timeMs);
+      if (!hasReplaced || (own.at(-1)?.timeMs ?? 0) < timeMs) return false;
+      return dataOf(other, standby).every((scrape) => scrape.timeMs > timeMs);
+    });
+  }
+
   #isRival({ rows, copies }: Cohort, standby: string): boolean {
     const { elected } = this.#view.situation;
     const own = copies.get(elected)?.filter(({ kind }) => kind === 'data') ?? [];
@@ -51,4 +69,8 @@ export class Neighbours {
 function arrivalsOf({ copies }: Cohort, replica: string): readonly number[] {
   const scrapes = copies.get(replica)?.filter(({ kind }) => kind !== 'end') ?? [];
   return scrapes.map(({ arrivedMs }) => arrivedMs).sort((a, b) => a - b);
+}
+
+function dataOf({ copies }: Cohort, replica: string): readonly Scrape[] {
+  return copies.get(replica)?.filter(({ kind }) => kind === 'data') ?? [];
 }

@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events';
 
 import { describe, expect, test } from '@jest/globals';
-import { Random, testSeed } from '@tandem/testing';
+import { Random, testRuns, testSeed } from '@tandem/testing';
 
 import { NO_HANDOVERS, play, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
@@ -93,6 +93,37 @@ test('a new label on the series alone, whose old versions end late, counts nothi
     named(samples, 'memory').flatMap(({ value, arrivedAt }) => (value === 'stale' ? [arrivedAt] : []));
   expect(endsOf(stored)).toEqual(endsOf(sent.a));
 });
+
+test.each(Array.from({ length: testRuns(12) }, (_, n) => 1000 * testSeed() + n))(
+  'the old version of a series does not come back when the elected replica dies after the rollout (seed %i)',
+  async (seed) => {
+    const random = new Random(seed);
+    const phases = phasesOf(random, 15);
+    const renamedAt = { a: 100, b: 100 + random.between(10, 90) };
+    // A label on the target changes its `up` too.
+    const hasUp = seed % 2 === 0;
+    const version = (labels: Labels, isNew: boolean): Loop => ({
+      labels: { job: 'node', instance: 'host', ...labels },
+      every: 15,
+      phases,
+      hasUp,
+      shows: (replica, at) => (at >= renamedAt[replica] === isNew ? [['memory', {}, 16]] : undefined),
+    });
+    const up: Loop = { ...version({}, false), hasUp: true, shows: () => [] };
+    const loops = [
+      ...background(),
+      ...(hasUp ? [] : [up]),
+      version({}, false),
+      version({ zone: 'west', ...(seed % 4 === 0 && { job: 'machines' }) }, true),
+    ];
+    // What the standby sends from the elected replica's last request on is its own, as at any failover.
+    const diesAt = renamedAt.b + random.between(40, 80);
+    const sender = { shards: random.pick([1, 2]), readsEvery: random.pick([0.01, 15]) };
+    const { stored } = await play({ seconds: diesAt + 90, loops, stops: { a: [diesAt, Infinity] }, ...sender }, 2);
+    const old = named(stored, 'memory').filter(({ labels, value }) => !('zone' in labels) && value !== 'stale');
+    expect(old.map(({ at }) => at).filter((at) => at > renamedAt.a + 15)).toEqual([]);
+  },
+);
 
 test('the series of guests whose replicas have other names are forwarded at once', async () => {
   const { stored } = await play({ seconds: 150, loops: background(), guests: ['x', 'y'] }, 2);

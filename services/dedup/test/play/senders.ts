@@ -22,6 +22,8 @@ export interface Pair {
   readonly loops: readonly Loop[];
   /** The number of queues of each replica. Each sends what it has every five seconds. */
   readonly shards?: number;
+  /** An agent whose queues are not told of new samples finds them in its write-ahead log only this often. */
+  readonly readsEvery?: number;
   /** vmagent promises no order, sends whatever timestamp an exporter shows, and ends a removed target at once. */
   readonly isVmagent?: boolean;
   /** The replica names of another pair, which sends a series under this cluster's name every five seconds. */
@@ -86,14 +88,15 @@ function guestRequests({ seconds, guests }: Pair): readonly Request[] {
 }
 
 function requestsOfReplica(pair: Pair, replica: Replica): readonly Request[] {
-  const { shards = 1 } = pair;
+  const { shards = 1, readsEvery } = pair;
   const [stopsAt = Infinity, startsAt = Infinity] = pair.stops?.[replica] ?? [];
   const [downAt = Infinity, upAt = Infinity] = pair.outage ?? [];
   const backAt = upAt + (replica === 'a' ? 3 : 0);
   const batches = new Map<number, Sent[]>();
   for (const sample of pair.loops.flatMap((loop) => samplesOf(loop, replica, pair))) {
     const phase = ((hashOf(sample.series + replica) % shards) * DEADLINE) / shards + (replica === 'a' ? 0.1 : 0.45);
-    const sentAt = Math.floor((sample.writtenAt - phase) / DEADLINE + 1) * DEADLINE + phase;
+    const readAt = readsEvery === undefined ? sample.writtenAt : Math.ceil(sample.writtenAt / readsEvery) * readsEvery;
+    const sentAt = Math.floor((readAt - phase) / DEADLINE + 1) * DEADLINE + phase;
     // A backlog is sent thirty times as fast as it grew.
     const arrivedAt = rounded(sentAt >= downAt ? Math.max(sentAt, backAt + (sentAt - downAt) / 30) : sentAt);
     if (sample.writtenAt < startsAt && arrivedAt >= stopsAt) continue;
