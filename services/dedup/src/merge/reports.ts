@@ -131,7 +131,10 @@ export class Reports {
     for (const [key, open] of this.#open.all) if (isUpKey(key) && open.heldRows(view).size > 0) return Infinity;
     let newestMs = resumedMs(this.#open.recent.since(nowMs - RECENT_MS), elected);
     // A series forgets a change of its source after four samples, and a hole in old timestamps can show later.
-    for (const { changedMs } of view.targets.ups.values()) newestMs = Math.max(newestMs, changedMs);
+    // A new owner does not know of changes before the recent records, so no owner counts them.
+    for (const { changedMs } of view.targets.ups.values()) {
+      if (changedMs > nowMs - RECENT_MS) newestMs = Math.max(newestMs, changedMs);
+    }
     return newestMs;
   }
 }
