@@ -17,6 +17,7 @@ export interface CoverLoader {
 export class TenantWindows {
   /** The leaves, by id. */
   #leaves: ReadonlyMap<string, Leaf> = new Map();
+  #reachMs = 0;
   #longReachMs = 0;
   readonly #stages = new Map<string, SourceStage>();
   /** The covers that have been loaded, by key. */
@@ -34,12 +35,13 @@ export class TenantWindows {
 
   #setLeaves(leaves: readonly Leaf[]): void {
     this.#leaves = new Map(leaves.map((leaf) => [leaf.id, leaf]));
+    this.#reachMs = reachOf(leaves);
     this.#longReachMs = longReachOf(leaves);
   }
 
   /** How far before an evaluation samples must be in memory. */
   get reachMs(): number {
-    return reachOf([...this.#leaves.values()]);
+    return this.#reachMs;
   }
 
   /** How far before an evaluation parts are read, or 0 if no window is long. */

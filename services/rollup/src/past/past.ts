@@ -154,7 +154,7 @@ export class Past {
       .flatMap(({ rules }) => rules)
       .flatMap(({ rule, reads }) => {
         if (reads === undefined) return [];
-        const firesMs = toCome(ofAlerts(reads).sureMs + (rule.alerting?.forMs ?? 0));
+        const firesMs = rule.alerting && toCome(ofAlerts(reads).sureMs + rule.alerting.forMs);
         return [[rule, { wholeMs: toCome(exactFrom(ofValues(reads))), firesMs }]];
       });
   }

@@ -114,7 +114,7 @@ export class Schedule {
   /** Returns the newly due evaluations, ordered by time and then by group. */
   advance(watermarkMs: number, clocks?: Clocks): readonly TickStep[] {
     const steps = new Map<PlannedGroup, readonly TickStep[]>();
-    for (const { group, linked, markMs, from, untilMs, skipped } of this.#plan(watermarkMs, clocks)) {
+    for (const { group, linked, markMs, from, untilMs, skipped } of this.#plan(this.#allLinked, watermarkMs, clocks)) {
       if (skipped > 0) this.#skipped.set(group, (this.#skipped.get(group) ?? 0) + skipped);
       const own = stepsOf(group, linked, from, lastDue(group, markMs), untilMs);
       const [first = this.#owesStart(group) ? emptyStep(group, linked, from) : undefined, ...others] = own;
@@ -137,13 +137,27 @@ export class Schedule {
     return skipped;
   }
 
-  /** Whether {@link advance} would start a group or return an evaluation. */
-  hasDue(watermarkMs: number, clocks?: Clocks): boolean {
-    for (const { group, markMs, from, untilMs } of this.#plan(watermarkMs, clocks)) {
+  /**
+   * Whether {@link advance} would start a group or return an evaluation. Every source asks this several times a second,
+   * so it reads the clocks only for the groups whose next tick has come.
+   *
+   * @param horizonMs no clock for the unknown lanes is ahead of this time
+   */
+  hasDue(watermarkMs: number, clocks: Clocks, horizonMs: number): boolean {
+    const latestMs = Math.max(watermarkMs, horizonMs);
+    const open = this.#allLinked.filter(({ groups }) => !groups.every((group) => this.#isDoneUntil(group, latestMs)));
+    for (const { group, markMs, from, untilMs } of this.#plan(open, watermarkMs, clocks)) {
       if (!this.#positions.has(group) || this.#owesStart(group) || lastDue(group, markMs) > from.atMs) return true;
       for (const [lane, laneMs] of untilMs) if (laneMs > timeOf(from, lane)) return true;
     }
     return false;
+  }
+
+  /** Checks whether all lanes of a group have had every tick that is due by a time. */
+  #isDoneUntil(group: PlannedGroup, timeMs: number): boolean {
+    const position = this.#positions.get(group);
+    if (position === undefined || position.behind.size > 0 || this.#owesStart(group)) return false;
+    return lastDue(group, timeMs) <= position.atMs;
   }
 
   /** A version that replaces another at a restart says at once where it begins, because other sources owe lanes. */
@@ -152,8 +166,8 @@ export class Schedule {
   }
 
   /** Yields for each group how far its lanes may go. No lane goes further than the unknown ones. */
-  *#plan(watermarkMs: number, clocks: Clocks | undefined): Generator<Plan, void, void> {
-    for (const linked of this.#allLinked) {
+  *#plan(all: readonly LinkedGroups[], watermarkMs: number, clocks: Clocks | undefined): Generator<Plan, void, void> {
+    for (const linked of all) {
       const markMs = this.#markOf(linked, watermarkMs, clocks);
       const completeMs = new Map<Lane, number | undefined>();
       for (const group of linked.groups) {

@@ -139,7 +139,8 @@ export class SourceEvaluator {
 
   /** Whether {@link advance} would do anything. */
   hasDue(watermarkMs: number, horizon?: Horizon): boolean {
-    return this.#schedule.hasDue(this.#markOf(watermarkMs, horizon), this.#clocksAt(watermarkMs, horizon));
+    const clocks = this.#clocksAt(watermarkMs, horizon);
+    return this.#schedule.hasDue(this.#markOf(watermarkMs, horizon), clocks, horizon?.atMs ?? -Infinity);
   }
 
   /** Every merge partition waits for this source, so it must begin even if no watermark comes. */

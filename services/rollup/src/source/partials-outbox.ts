@@ -56,23 +56,36 @@ export class PartialsOutbox {
     const { topic, partitions, ...step } = destination;
     const { position, since, isContinuation = false } = step;
     const isBetween = isContinuation && since === undefined && position !== undefined && slowestOf(position) < timeMs;
+    const encode = (tenants: Share, partition: number): Iterable<OutgoingRecord> =>
+      encodePartials(group.id, { timeMs, tenants, missing, ...step }, topic, partition);
+    // Most merge partitions only learn where the source stands, and that record is the same for all of them.
+    let withoutPartials: readonly OutgoingRecord[] | undefined;
     for (const [partition, tenants] of distribute(evaluation, partitions).entries()) {
       const isEmpty = tenants.size === 0 && (step.lost?.length ?? 0) === 0;
       if (isBetween && isEmpty && partition !== primaryPartitionOf(group, partitions)) continue;
       if (this.#bytes >= MAX_BYTES) await commit();
-      const undivided: OutgoingRecord[] = [];
-      let shareBytes = 0;
-      for (const record of encodePartials(group.id, { ...step, timeMs, tenants, missing }, topic, partition)) {
-        undivided.push(record);
-        shareBytes += record.value?.length ?? 0;
-        if (shareBytes <= MAX_SHARE_BYTES) continue;
-        for (const each of undivided.splice(0)) {
-          if (this.#bytes >= MAX_BYTES) await commit();
-          this.#push(each);
-        }
+      if (tenants.size > 0) {
+        await this.#addShare(encode(tenants, partition), commit);
+        continue;
       }
-      for (const each of undivided) this.#push(each);
+      withoutPartials ??= [...encode(tenants, partition)];
+      for (const record of withoutPartials) this.#push({ ...record, partition });
     }
+  }
+
+  async #addShare(records: Iterable<OutgoingRecord>, commit: () => Promise<void>): Promise<void> {
+    const undivided: OutgoingRecord[] = [];
+    let shareBytes = 0;
+    for (const record of records) {
+      undivided.push(record);
+      shareBytes += record.value?.length ?? 0;
+      if (shareBytes <= MAX_SHARE_BYTES) continue;
+      for (const each of undivided.splice(0)) {
+        if (this.#bytes >= MAX_BYTES) await commit();
+        this.#push(each);
+      }
+    }
+    for (const each of undivided) this.#push(each);
   }
 
   #push(record: OutgoingRecord): void {
