@@ -3,7 +3,7 @@ import { describesScrapes } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
 import { CohortWriter } from './cohort-writer.ts';
-import type { Cohort } from './cohorts.ts';
+import type { Cohort, Scrape } from './cohorts.ts';
 import { Comparison, type Verdict } from './comparison.ts';
 import type { Emission } from './emission.ts';
 import type { Evidence } from './evidence.ts';
@@ -67,6 +67,7 @@ export class CohortDecision {
   async run(): Promise<Outcome> {
     this.#session.emission.nextCohort();
     if (this.#session.evidence.isAway) await this.#mendTornScrape();
+    this.#refuseWhatWasReplaced();
     this.#refuseWhatWasLeftOut();
     const isWaiting = await this.#takeScrapes();
     this.#flush(isWaiting);
@@ -89,6 +90,19 @@ export class CohortDecision {
     if (isReady && !(await this.#differs(next))) await this.#move(next);
     this.#refused.clear();
     this.#describe();
+  }
+
+  /** Being elected does not let a replica add its old scrapes of a version that the one before it had replaced. */
+  #refuseWhatWasReplaced(): void {
+    const { elected, electedFromMs } = this.#session.moment.view.situation;
+    const others = [...this.#cohort.copies.keys()].filter((replica) => replica !== elected);
+    const isReplaced = (scrape: Scrape): boolean =>
+      scrape.kind === 'data' &&
+      scrape.timeMs > this.#emitted.lastMs &&
+      scrape.arrivedMs < electedFromMs &&
+      others.some((before) => this.#neighbours.wasReplaced(this.#cohort, elected, scrape, before));
+    const last = this.#cohort.copies.get(elected)?.findLast(isReplaced);
+    if (last !== undefined) this.#refuseUpTo(elected, last);
   }
 
   /**
@@ -128,7 +142,10 @@ export class CohortDecision {
   /** Refuses the scrapes of a replica that arrived before a log time. */
   #refuseBefore(replica: string, untilMs: number): void {
     const last = this.#cohort.copies.get(replica)?.findLast(({ arrivedMs }) => arrivedMs < untilMs);
-    if (last === undefined) return;
+    if (last !== undefined) this.#refuseUpTo(replica, last);
+  }
+
+  #refuseUpTo(replica: string, last: Scrape): void {
     this.#refused.set(replica, last.timeMs);
     if (replica === this.#emitted.source) this.#passedOverMs = last.timeMs;
   }

@@ -143,7 +143,13 @@ export class CohortWriter {
       }
     }
     picks.sort((a, b) => a.timestampMs - b.timestampMs);
-    return picks[0] !== undefined && picks[0].timestampMs < fromMs ? this.#withoutDips(picks, replica, fromMs) : picks;
+    if (picks[0] === undefined || picks[0].timestampMs >= fromMs) return picks;
+    // A series joins a replica only if that still has it. One that both have dropped may be the old version of another.
+    const continued = new Set(picks.filter(({ timestampMs }) => timestampMs >= fromMs).map(({ row }) => row));
+    const isAbandoned = (row: number): boolean =>
+      !continued.has(row) && !unpicked.has(row) && view.isRunning(row) && view.sourceOf(row) !== replica;
+    const kept = picks.filter(({ row }) => !isAbandoned(row));
+    return this.#withoutDips(kept, replica, fromMs);
   }
 
   /**

@@ -86,7 +86,7 @@ export class Evidence {
     // A standby that stopped just before the elected replica began something has not disagreed on it.
     const isAmong = (all: readonly Disagreement[]): boolean =>
       contesting(all, arrivedMs, sinceMs).some(({ begunMs }) => begunMs <= arrivedMs || this.#wentOn(standby, begunMs));
-    if (emitted.isSteady && neighbours.wasReplaced(cohort, standby, scrape)) return true;
+    if (neighbours.wasReplaced(cohort, standby, scrape)) return true;
     if (isAmong(neighbours.disagreements(cohort, standby))) return true;
     return mayBeRenamed && isAmong(this.additions.disagreementsWith(standby));
   }

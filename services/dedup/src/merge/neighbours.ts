@@ -1,12 +1,22 @@
+import { entryOf } from '@tandem/runtime/maps';
+
 import type { Cohort, Scrape } from './cohorts.ts';
 import { type Disagreement, disagreementsOf } from './disagreements.ts';
 import type { OutputView } from './output-view.ts';
+
+/** The timestamps between which the elected replica had a cohort that a standby had yet to begin, Unix ms. */
+interface Lead {
+  readonly other: Cohort;
+  readonly begunMs: number;
+  readonly untilMs: number;
+}
 
 /** Tells whether a cohort may be another version of one in its own target, as after a change of an ordinary label. */
 export class Neighbours {
   readonly #key: number;
   readonly #cohorts: readonly Cohort[];
   readonly #view: OutputView;
+  readonly #leads = new Map<string, readonly Lead[]>();
   /** Both are by standby. */
   readonly #rivals = new Map<string, readonly Cohort[]>();
   readonly #disagreements = new Map<string, readonly (readonly [Cohort, Disagreement])[]>();
@@ -41,18 +51,26 @@ export class Neighbours {
    * Checks whether the elected replica had gone on with another version of a cohort when a standby scraped it. Suppose
    * that it has the old labels until 12:00 and the new ones from 12:01, and that the standby follows at 12:03. The
    * standby's scrapes of the old version after 12:01 would then stand beside the new one, in whatever order they came.
+   *
+   * @param elected the replica that was elected at the time
    */
-  wasReplaced(cohort: Cohort, standby: string, { timeMs }: Scrape): boolean {
-    const { elected } = this.#view.situation;
-    const lastMs = dataOf(cohort, elected).findLast((scrape) => scrape.timeMs <= timeMs)?.timeMs ?? -Infinity;
-    return this.#cohorts.some((other) => {
-      const own = other === cohort ? [] : dataOf(other, elected);
-      const begunMs = own[0]?.timeMs ?? Infinity;
+  wasReplaced(cohort: Cohort, standby: string, { timeMs }: Scrape, elected = this.#view.situation.elected): boolean {
+    const lastMs = dataOf(cohort, elected).at(-1)?.timeMs ?? -Infinity;
+    return this.#leadsOf(elected, standby).some(({ other, begunMs, untilMs }) => {
       // If the recent records no longer show the old version's end, they do not show the new one's beginning either.
       const hasReplaced = lastMs === -Infinity || (lastMs < begunMs && begunMs <= timeMs);
-      if (!hasReplaced || (own.at(-1)?.timeMs ?? 0) < timeMs) return false;
-      return dataOf(other, standby).every((scrape) => scrape.timeMs > timeMs);
+      return other !== cohort && hasReplaced && timeMs <= untilMs;
     });
+  }
+
+  #leadsOf(elected: string, standby: string): readonly Lead[] {
+    return entryOf(this.#leads, JSON.stringify([elected, standby]), () =>
+      this.#cohorts.flatMap((other) => {
+        const own = dataOf(other, elected).map(({ timeMs }) => timeMs);
+        const followedMs = dataOf(other, standby)[0]?.timeMs ?? Infinity;
+        return own[0] === undefined ? [] : { other, begunMs: own[0], untilMs: Math.min(Math.max(...own), followedMs) };
+      }),
+    );
   }
 
   #isRival({ rows, copies }: Cohort, standby: string): boolean {

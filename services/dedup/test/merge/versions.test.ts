@@ -7,7 +7,7 @@ import { Random, testRuns, testSeed } from '@tandem/testing';
 import { NO_HANDOVERS, play, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Labels, Line, Loop, Replica } from '../play/senders.ts';
-import { background, phasesOf } from '../play/shapes.ts';
+import { background, containers, phasesOf } from '../play/shapes.ts';
 
 // The simulated log adds an abort listener for each wait.
 setMaxListeners(0);
@@ -94,7 +94,11 @@ test('a new label on the series alone, whose old versions end late, counts nothi
   expect(endsOf(stored)).toEqual(endsOf(sent.a));
 });
 
-test.each(Array.from({ length: testRuns(12) }, (_, n) => 1000 * testSeed() + n))(
+/** With these seeds, the standby offers the old version again once it is elected. */
+const RARE_SEEDS = [1013, 1066];
+const SEEDS = [...RARE_SEEDS, ...Array.from({ length: testRuns(12) }, (_, n) => 1000 * testSeed() + n)];
+
+test.each(SEEDS)(
   'the old version of a series does not come back when the elected replica dies after the rollout (seed %i)',
   async (seed) => {
     const random = new Random(seed);
@@ -122,6 +126,30 @@ test.each(Array.from({ length: testRuns(12) }, (_, n) => 1000 * testSeed() + n))
     const { stored } = await play({ seconds: diesAt + 90, loops, stops: { a: [diesAt, Infinity] }, ...sender }, 2);
     const old = named(stored, 'memory').filter(({ labels, value }) => !('zone' in labels) && value !== 'stale');
     expect(old.map(({ at }) => at).filter((at) => at > renamedAt.a + 15)).toEqual([]);
+  },
+);
+
+test.each(SEEDS)(
+  'the old version of a series with timestamps of its own does not come back either (seed %i)',
+  async (seed) => {
+    const random = new Random(seed);
+    const linesAt = containers(random.fork(), 0);
+    const renamedAt = { a: 150, b: 150 + random.between(20, 90) };
+    const shows: Loop['shows'] = (replica, at) =>
+      linesAt(at).map(([name, labels, ...rest]) => [
+        name,
+        { ...labels, zone: at < renamedAt[replica] ? '' : 'west' },
+        ...rest,
+      ]);
+    const loop = { labels: { job: 'kubelet', instance: 'node' }, every: 15, phases: phasesOf(random, 15), shows };
+    const diesAt = renamedAt.b + random.between(30, 80);
+    const pair = { seconds: diesAt + 90, loops: [...background(), loop], shards: random.pick([1, 2]) };
+    const { stored } = await play({ ...pair, stops: { a: [diesAt, Infinity] } }, 2);
+    const samples = named(stored, 'container_cpu_seconds_total').filter(({ value }) => value !== 'stale');
+    const isBesideNew = (old: Stored): boolean =>
+      samples.some(({ labels, at }) => 'zone' in labels && labels['pod'] === old.labels['pod'] && at < old.at);
+    const doubled = samples.filter((sample) => !('zone' in sample.labels) && isBesideNew(sample));
+    expect(doubled).toEqual([]);
   },
 );
 

@@ -32,7 +32,7 @@ function readings(random: Random, least: number, most: number): (at: number) => 
   };
 }
 
-function containers(random: Random, delay: number): (at: number) => readonly Line[] {
+export function containers(random: Random, delay: number): (at: number) => readonly Line[] {
   const all = Array.from({ length: random.between(1, 5) }, () => readings(random.fork(), 10, 20));
   return (at) =>
     all.flatMap((readAt, pod): Line[] => [
