@@ -20,6 +20,11 @@ const SINCE = {
   openWork: 'b42d96ef',
   /** Reports in the topic `instances`. */
   reports: 'b42d96ef',
+  /**
+   * At least half an interval between two replicas' samples, also at a second failover. A build without it takes the
+   * shorter step of the first failover for the series' interval.
+   */
+  evenSeams: 'b42d96ef',
   /** Format 2 of the embedded log. */
   journal: '5a7df2f6',
   compact: '5a7df2f6',

@@ -5,8 +5,15 @@ const MAX_EXAMPLES = 5;
  */
 export class Findings {
   readonly #byKind = new Map<string, { count: number; readonly examples: string[] }>();
+  readonly #excused: readonly string[];
+
+  /** @param excused the kinds that do not count */
+  constructor(excused: readonly string[] = []) {
+    this.#excused = excused;
+  }
 
   add(kind: string, example: string): void {
+    if (this.#excused.includes(kind)) return;
     const found = this.#byKind.get(kind) ?? { count: 0, examples: [] };
     this.#byKind.set(kind, found);
     found.count++;

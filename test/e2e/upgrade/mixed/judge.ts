@@ -11,9 +11,11 @@ import type { NumberedSender } from '../../../harness/load/numbered-sender.ts';
 import { settleAll } from '../../../harness/stage/cleanup.ts';
 import { metric } from '../../../harness/stage/tandem-api.ts';
 import { RollupProgress, untilDeduped } from '../../../harness/stage/topics.ts';
+import { has, type OldCommit } from '../old-build.ts';
 import { FAILOVER_TIMEOUT_MS, PARTITIONS, type Stage, type Store } from './stage.ts';
 
 interface History {
+  readonly commit: OldCommit;
   /** When each direction began, Unix ms. */
   readonly upgradeMs: number;
   readonly rollbackMs: number;
@@ -32,13 +34,13 @@ interface Verdict {
 
 /** Ends the load, lets the release deliver the rest, and judges the log and the store. */
 export async function judge(stage: Stage, history: History): Promise<Verdict> {
-  const { upgradeMs, rollbackMs } = history;
+  const { commit, upgradeMs, rollbackMs } = history;
   const { log, prefix, load, store } = stage;
   const senders = Object.values(stage.senders);
   await settleAll([load.stop(), ...senders.map((sender) => sender.stop())]);
   await untilDeduped(log, prefix);
   const dedupFindings = async (): Promise<Findings> => {
-    const findings = new Findings();
+    const findings = new Findings(has(commit, 'evenSeams') ? [] : ['two replicas within half an interval']);
     auditDeduped(await readContents(log, prefix), FAILOVER_TIMEOUT_MS, findings);
     return findings;
   };

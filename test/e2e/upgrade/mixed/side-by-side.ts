@@ -70,7 +70,7 @@ async function expectToGoAndReturn(site: Site, commit: OldCommit, { brokers }: K
   store.refusedTenant = undefined;
   await settleAll([untilFlushed(old.url), untilRecorded(stage, senders.late), untilRecorded(stage, senders.refused)]);
 
-  const { findings, figures } = await judge(stage, { upgradeMs, rollbackMs, missed });
+  const { findings, figures } = await judge(stage, { commit, upgradeMs, rollbackMs, missed });
   process.stderr.write(`${commit}: up in ${upgradeTook} s, back in ${rollbackTook} s; ${figures}\n`);
   expect(findings).toEqual([]);
   expect(webhook.deliveries.map(({ status, alerts }) => `${alerts[0]?.labels['alertname']} ${status}`)).toEqual(pages);
