@@ -51,6 +51,7 @@ describe('with max_delay', () => {
       await stage.run(async () => {
         await stage.passTo(20, 5);
         await stage.passTo(70, 5, within(stage, 'Low', 11));
+        expect(await stage.progressOf('Low')).toBeGreaterThanOrEqual(55);
       });
     });
 
@@ -61,6 +62,7 @@ describe('with max_delay', () => {
         await stage.restartAt(80);
         await stage.passTo(120, 5);
         await stage.passTo(160, 5, within(stage, 'Low', 11));
+        expect(await stage.progressOf('Low')).toBeGreaterThanOrEqual(145);
       });
     });
   });
