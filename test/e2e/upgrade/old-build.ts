@@ -21,8 +21,8 @@ const SINCE = {
   /** Reports in the topic `instances`. */
   reports: 'b42d96ef',
   /**
-   * At least half an interval between two replicas' samples, also at a second failover. A build without it takes the
-   * shorter step of the first failover for the series' interval.
+   * Dedup keeps two replicas' samples half an interval apart at every failover. If one failover leaves them 0.6 s apart,
+   * the first build takes that for the interval, and accepts 0.3 s at the next.
    */
   evenSeams: 'b42d96ef',
   /** Format 2 of the embedded log. */

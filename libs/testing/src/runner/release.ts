@@ -90,8 +90,8 @@ function row({ title, ok, tally, minutes, command }: StepResult): string {
 const commit = execFileSync('git', ['describe', '--always', '--dirty'], { cwd: ROOT, encoding: 'utf8' }).trim();
 const seed = process.env['TANDEM_SEED'] === undefined ? 2 * randomInt(1, 50_000_000) : testSeed();
 /**
- * The stages run in turn, and the steps of one stage side by side. Those with real senders go first, because they find
- * the most, and a fix means starting again.
+ * The check runs one stage after another, and the steps of a stage at the same time. It begins with real Prometheus
+ * servers, because those steps fail most often, and you have to start the check again after a fix.
  */
 const stages = [
   [BUILD_STEP],

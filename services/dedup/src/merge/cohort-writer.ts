@@ -60,7 +60,8 @@ export class CohortWriter {
     const isCaughtUp = take.replica === elected.replica && this.#isFromEarlierEpoch;
     const untilSettledMs = settledMs(this.#cohort.copies.get(take.replica) ?? [], situation);
     const isSkipping = wasRepeated(this.#cohort, emitted, picks[0]?.sent.arrivedMs ?? Infinity);
-    // A marker has the time of its scrape, while a series' own timestamps can be closer together than two scrapes.
+    // vmagent stamps a marker with the time of the scrape. Dedup therefore looks for a hole before it by the scrape
+    // interval, because an exporter can set timestamps that are closer together.
     const scrapeIntervalMs = view.scrapeIntervalMs(this.#key);
     const waiting = new Set<number>();
     let cause: Cause | undefined;

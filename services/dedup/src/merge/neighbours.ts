@@ -50,7 +50,7 @@ export class Neighbours {
   /**
    * Checks whether the elected replica had gone on with another version of a cohort when a standby scraped it. Suppose
    * that it has the old labels until 12:00 and the new ones from 12:01, and that the standby follows at 12:03. The
-   * standby's scrapes of the old version after 12:01 would then stand beside the new one, in whatever order they came.
+   * store would count the series twice if dedup forwarded the standby's samples with the old labels from after 12:01.
    *
    * @param elected the replica that was elected at the time
    */

@@ -106,7 +106,7 @@ export class OutputView {
     return this.table.steadySteps(row) >= (describesScrapes(key) ? 2 : 1);
   }
 
-  /** Returns the interval that a target's `up` shows, or NaN. */
+  /** Returns a target's scrape interval, measured between its `up` samples, or NaN if there are too few. */
   scrapeIntervalMs(key: number): number {
     return medianOf(this.liveRows(upKeyOf(key)).map((row) => this.table.intervalMs(row)));
   }

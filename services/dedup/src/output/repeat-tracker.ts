@@ -126,8 +126,9 @@ export class RepeatTracker {
   }
 
   /**
-   * Returns the distance within which another replica's sample counts as a copy. A series may not show its interval yet.
-   * If its last sample is from this replica too, the interval is at most the distance to that sample.
+   * Dedup drops a late sample as a copy if it has emitted one of another replica within this distance, which it derives
+   * from the scrape interval. If it does not know that yet, and the same replica sent the series' last sample, it uses
+   * the time between those two samples.
    */
   #twinMs(row: number, timestampMs: number, isWithOtherReplica: boolean): number {
     const { table } = this.#options;

@@ -94,7 +94,7 @@ test('a new label on the series alone, whose old versions end late, counts nothi
   expect(endsOf(stored)).toEqual(endsOf(sent.a));
 });
 
-/** With these seeds, the standby offers the old version again once it is elected. */
+/** With these seeds, dedup looks at the standby's samples with the old labels again after it has elected that replica. */
 const RARE_SEEDS = [1013, 1066];
 const SEEDS = [...RARE_SEEDS, ...Array.from({ length: testRuns(12) }, (_, n) => 1000 * testSeed() + n)];
 
@@ -120,7 +120,7 @@ test.each(SEEDS)(
       version({}, false),
       version({ zone: 'west', ...(seed % 4 === 0 && { job: 'machines' }) }, true),
     ];
-    // What the standby sends from the elected replica's last request on is its own, as at any failover.
+    // Dedup forwards what the standby sends after the elected replica's last request, so the old labels must come sooner.
     const diesAt = renamedAt.b + random.between(40, 80);
     const sender = { shards: random.pick([1, 2]), readsEvery: random.pick([0.01, 15]) };
     const { stored } = await play({ seconds: diesAt + 90, loops, stops: { a: [diesAt, Infinity] }, ...sender }, 2);

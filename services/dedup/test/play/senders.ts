@@ -22,7 +22,7 @@ export interface Pair {
   readonly loops: readonly Loop[];
   /** The number of queues of each replica. Each sends what it has every five seconds. */
   readonly shards?: number;
-  /** An agent whose queues are not told of new samples finds them in its write-ahead log only this often. */
+  /** The replica reads new samples from its write-ahead log at this interval. By default it queues them at once. */
   readonly readsEvery?: number;
   /** vmagent promises no order, sends whatever timestamp an exporter shows, and ends a removed target at once. */
   readonly isVmagent?: boolean;

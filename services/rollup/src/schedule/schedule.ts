@@ -139,7 +139,7 @@ export class Schedule {
 
   /**
    * Whether {@link advance} would start a group or return an evaluation. Every source asks this several times a second,
-   * so it reads the clocks only for the groups whose next tick has come.
+   * so the schedule skips the groups that owe no evaluation and whose next one is still in the future.
    *
    * @param horizonMs no clock for the unknown lanes is ahead of this time
    */
