@@ -63,6 +63,7 @@ export {
 export { type Sharding, shardOfLabels } from './operations/sharding.ts';
 export { unpairedSeries, type UnpairedSeries } from './operations/unpaired-series.ts';
 export { staleMarkers } from './operations/stale-markers.ts';
+export { type Withdrawal, type Withdrawn, withdrawSeries } from './operations/withdraw.ts';
 export { declaredTypes, formatCounters, listedCounters } from './operations/declared-counters.ts';
 export {
   formatRuns,

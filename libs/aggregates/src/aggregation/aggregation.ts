@@ -72,7 +72,8 @@ export class Aggregation {
     let samples = 0;
     // Tenants are sorted by name, because an aggregator that starts from a snapshot may meet them in another order.
     for (const { metrics } of [...this.tenants.values()].sort((a, b) => compareText(a.name, b.name))) {
-      for (const { key, cluster, outputs } of metrics.values()) {
+      for (const { key, cluster, outputs, nextClose } of metrics.values()) {
+        if (!nextClose.isDue(nowMs)) continue;
         const present = { nowMs, cluster, changeMs: this.#schedule.lastEndMs(key) };
         for (const output of outputs.values()) {
           if (output.slots.length === 0) continue;
@@ -82,6 +83,7 @@ export class Aggregation {
           }
           if (samples >= MAX_CLOSED_SAMPLES) return closed;
         }
+        nextClose.reset(outputs.values());
       }
     }
     return closed;

@@ -3,6 +3,7 @@ import { Judge } from '../forms/judge.ts';
 import type { Cluster } from './cluster.ts';
 import type { Job } from './job.ts';
 import type { Output } from './output.ts';
+import { NextClose } from './slot.ts';
 
 /** The series of one name in a job and cluster, which share a form. */
 export class Metric {
@@ -12,6 +13,7 @@ export class Metric {
   readonly job: Job;
   /** By the key of their labels. */
   readonly outputs = new Map<string, Output>();
+  readonly nextClose = new NextClose();
   /** It is not part of a snapshot, and no aggregate depends on it. */
   readonly judge = new Judge();
   entryType: MetricKind | undefined;

@@ -7,7 +7,7 @@ import { LOOKBACK_MS } from '../forms/schedule.ts';
 import { addStretch, LateGrowth, RANGE_STEPS, wouldPeak } from './late-growth.ts';
 import { DELIVERY_MS, isReady, type Present } from './readiness.ts';
 import type { Series } from './series.ts';
-import { emptySlot, type Point, type Slot, type Stretch, type Written } from './slot.ts';
+import { emptySlot, type NextClose, type Point, type Slot, type Stretch, type Written } from './slot.ts';
 import { addTo, combine, shareOf, totalOf, zeroLike } from './values.ts';
 
 /** A raw sample that the target does not get. Without a value it is a stale marker. */
@@ -59,9 +59,11 @@ export class Output {
   countedMs = 0;
   /** Whether the store has no sample of it, or a stale marker last. */
   isStale = true;
+  readonly #nextClose: NextClose;
 
-  constructor(labels: readonly Label[]) {
+  constructor(labels: readonly Label[], nextClose: NextClose) {
     this.labels = labels;
+    this.#nextClose = nextClose;
   }
 
   /** Counts a sample, before the series moves on to it. */
@@ -182,12 +184,14 @@ export class Output {
 
   #slotAt(timeMs: number, cutMs: number | undefined, openedMs: number): Slot {
     let at = this.slots.length;
-    for (let last = this.slots[at - 1]; last !== undefined && last.timeMs >= timeMs; last = this.slots[at - 1]) {
+    for (; at > 0; at--) {
+      const last = this.slots[at - 1];
+      if (last === undefined || last.timeMs < timeMs) break;
       if (last.timeMs === timeMs && last.cutMs === cutMs) return last;
-      at--;
     }
     const slot = emptySlot(timeMs, cutMs, openedMs);
     this.slots.splice(at, 0, slot);
+    this.#nextClose.note(slot);
     return slot;
   }
 

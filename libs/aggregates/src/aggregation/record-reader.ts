@@ -41,7 +41,7 @@ export class RecordReader implements SampleReader {
     const known = tenant.find(high, low);
     if (known === undefined && tenant.isPassed(high, low, version)) return -1;
     this.#unplaced =
-      known?.versionMs === version.fromMs ? undefined : { high, low, labels: sortedLabels(readLabels()) };
+      known?.series.versionMs === version.fromMs ? undefined : { high, low, labels: sortedLabels(readLabels()) };
     if (this.#unplaced === undefined) this.#turnTo(known);
     return 0;
   }

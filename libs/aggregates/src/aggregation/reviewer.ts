@@ -1,4 +1,7 @@
+import { entryOf } from '@tandem/runtime/maps';
+
 import { type Form, isRaw, type Misfit } from '../forms/form.ts';
+import type { Declaration } from '../forms/known-types.ts';
 import { NOTICE_MS, type Schedule } from '../forms/schedule.ts';
 import type { Aggregation } from './aggregation.ts';
 import type { Metric } from './metric.ts';
@@ -36,10 +39,14 @@ export class Reviewer {
     const minIntervalMs = this.#schedule.versions.at(-1)?.settings.intervalMs;
     for (const tenant of this.#aggregation.tenants.values()) {
       if (isAgeing) tenant.types.age();
+      // Many jobs and clusters have the same names.
+      const declarations = new Map<string, Declaration>();
       for (const metric of tenant.metrics.values()) {
         const { key, name, entryType, judge } = metric;
-        const facts = { ...tenant.types.of(name), name, entryType, minIntervalMs, standing: this.#formOf(metric) };
-        const form = judge.review({ ...facts, nowMs, hasTwin: () => tenant.hasTwin(metric) });
+        const { declared, hasPartner } = entryOf(declarations, name, () => tenant.types.of(name));
+        const standing = this.#formOf(metric);
+        const hasTwin = (): boolean => tenant.hasTwin(metric);
+        const form = judge.review({ declared, hasPartner, name, entryType, minIntervalMs, standing, nowMs, hasTwin });
         const mustWait = isRaw(form) && wallMs + NOTICE_MS < this.#schedule.settledMs(key);
         if (form !== undefined && !mustWait) changes.set(key, form);
       }

@@ -10,6 +10,8 @@ const [YOUNG_SCRAPES, OLD_SCRAPES] = [2, 10];
 export class Series {
   readonly high: number;
   readonly low: number;
+  /** The beginning of the version of the entries that last placed it. */
+  versionMs = 0;
   /** The time of its last sample or stale marker. */
   timeMs = -Infinity;
   /** Its last value, which outlasts a stale marker so that a gap loses no growth. */

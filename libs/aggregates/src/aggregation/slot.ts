@@ -58,3 +58,23 @@ export function emptySlot(timeMs: number, cutMs: number | undefined, openedMs: n
     values: undefined,
   };
 }
+
+/** The earliest time at which any slot of a metric can be ready. Until then the aggregation does not look at them. */
+export class NextClose {
+  /** Log time, Unix ms. */
+  #atMs = 0;
+
+  isDue(nowMs: number): boolean {
+    return nowMs >= this.#atMs;
+  }
+
+  note({ cutMs = 0 }: Slot): void {
+    this.#atMs = Math.min(this.#atMs, cutMs);
+  }
+
+  /** Begins anew with the slots that remain after a close. */
+  reset(outputs: Iterable<{ readonly slots: readonly Slot[] }>): void {
+    this.#atMs = Infinity;
+    for (const { slots } of outputs) for (const slot of slots) this.note(slot);
+  }
+}

@@ -1,5 +1,6 @@
 // Writes and reads all that an aggregation needs to go on. Everything keeps its order, on which the results depend.
 import type { Buckets, ResetHint } from '@tandem/prometheus/histogram';
+import { sharedLabel } from '@tandem/prometheus/series';
 import { labelsFromTexts, labelsToTexts, type Value } from '@tandem/promql';
 import type { AggregatorState } from '@tandem/records';
 
@@ -33,7 +34,7 @@ export function* snapshotOf({ tenants }: Aggregation): Generator<AggregatorState
       let outputs: StoredOutput[] | undefined;
       for (const output of metric.outputs.values()) {
         if (outputs === undefined) part.push(storedMetric(metric, (outputs = []), storedJobs));
-        outputs.push(storedOutput(output, tenant));
+        outputs.push(storedOutput(output));
         if ((size += output.members.length + 1) < SERIES_PER_PART) continue;
         yield { metrics: part };
         [part, size, outputs] = [[], 0, undefined];
@@ -64,7 +65,7 @@ function storedMetric(metric: Metric, outputs: StoredOutput[], storedJobs: Set<J
   return { key, entryType, versionMs, newestMs, heardMs, pausedMs, resumedMs, lateMs, continuedMs, outputs };
 }
 
-function storedOutput(output: Output, tenant: Tenant): StoredOutput {
+function storedOutput(output: Output): StoredOutput {
   const { labels, kind, operator, intervalMs, total, cutMs, timeMs, countedMs, isStale, members, slots } = output;
   const indexes = new Map(slots.some(({ values }) => values) ? members.map((series, index) => [series, index]) : []);
   return {
@@ -85,7 +86,7 @@ function storedOutput(output: Output, tenant: Tenant): StoredOutput {
     members: members.map((series) => ({
       high: series.high,
       low: series.low,
-      versionMs: tenant.find(series.high, series.low)?.versionMs ?? 0,
+      versionMs: series.versionMs,
       state: STATES.indexOf(series.state),
       timeMs: series.timeMs,
       stepMs: series.stepMs,
@@ -115,7 +116,7 @@ function storedOutput(output: Output, tenant: Tenant): StoredOutput {
 
 function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): void {
   const { intervalMs, cutMs, timeMs, countedMs, isStale } = stored;
-  const output = tenant.outputOf(metric, labelsFromTexts(stored.labels));
+  const output = tenant.outputOf(metric, labelsFromTexts(stored.labels).map(sharedLabel));
   Object.assign(output, { intervalMs, cutMs, timeMs, countedMs, isStale, total: valueOf(stored.total) });
   output.totalMs = stored.totalMs;
   output.beganMs = stored.beganMs;
@@ -125,6 +126,7 @@ function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): vo
   output.operator = GAUGE_OPERATORS.find((operator) => operator === stored.operator) ?? 'sum';
   output.members = stored.members.map((member) => {
     const series = new Series(member.high, member.low);
+    series.versionMs = member.versionMs;
     series.state = STATES[member.state] ?? 'ended';
     series.timeMs = member.timeMs;
     series.stepMs = member.stepMs;
@@ -134,7 +136,7 @@ function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): vo
     series.isFirst = member.isFirst;
     series.held = valueOf(member.held);
     series.heldMs = member.heldMs;
-    if (series.state !== 'moved') tenant.add({ series, output, metric, versionMs: member.versionMs });
+    if (series.state !== 'moved') tenant.add({ series, output, metric });
     return series;
   });
   output.slots = stored.slots.map((slot) => {

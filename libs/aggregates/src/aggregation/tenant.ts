@@ -16,8 +16,6 @@ export interface Placed {
   readonly series: Series;
   readonly output: Output;
   readonly metric: Metric;
-  /** The beginning of that version, Unix ms. */
-  readonly versionMs: number;
 }
 
 const NONE = -1;
@@ -46,7 +44,8 @@ export class Tenant {
   }
 
   find(high: number, low: number): Placed | undefined {
-    return this.#placed[this.#ids.get(high, low) ?? NONE];
+    const id = this.#ids.get(high, low) ?? NONE;
+    return id === NONE ? undefined : this.#placed[id];
   }
 
   /** Whether a version is known to take no series with this fingerprint. */
@@ -75,7 +74,8 @@ export class Tenant {
     output.droppedLabel ||= scope.entry.without.find((name) => labels.some((label) => label.name === name)) ?? '';
     const series = before?.output === output ? before.series : (before?.series.successor() ?? new Series(high, low));
     if (series !== before?.series) output.members.push(series);
-    return this.add({ series, output, metric, versionMs: version.fromMs });
+    series.versionMs = version.fromMs;
+    return this.add({ series, output, metric });
   }
 
   add(placed: Placed): Placed {
@@ -100,7 +100,7 @@ export class Tenant {
   outputOf(metric: Metric, labels: readonly Label[]): Output {
     const key = seriesKey(labels);
     return entryOf(metric.outputs, key, () => {
-      const output = new Output(labels);
+      const output = new Output(labels, metric.nextClose);
       this.#begin(output, key);
       return output;
     });
@@ -114,8 +114,8 @@ export class Tenant {
     for (const metric of this.metrics.values()) {
       for (const [key, output] of metric.outputs) {
         output.members = output.members.filter((series) => {
-          const isWaiting = output.slots.some(({ values }) => values?.has(series) === true);
-          const stays = isWaiting || (series.state !== 'moved' && !isGone(series, metric.cluster));
+          const isInUse = series.state !== 'moved' && !isGone(series, metric.cluster);
+          const stays = isInUse || output.slots.some(({ values }) => values?.has(series) === true);
           if (!stays) gone.add(series);
           return stays;
         });

@@ -35,7 +35,7 @@ export class Judge {
     if (this.heardMs === -Infinity) return undefined;
     if (this.#firstReviewMs === undefined) this.#windowFromMs = this.#firstReviewMs = nowMs;
     const watchedMs = nowMs - this.#firstReviewMs;
-    const facts = { ...review, mayGoByName: watchedMs >= METADATA_WAIT_MS };
+    const facts = { mayGoByName: watchedMs >= METADATA_WAIT_MS, ...review };
     if (standing === undefined) return this.#firstForm(facts, review, watchedMs);
     const known = asAggregated(standing);
     const corrected = known && this.#corrected(known, facts);

@@ -1,4 +1,3 @@
-import type { Label } from '@tandem/prometheus/series';
 import type { AggregatePeriod } from '@tandem/records';
 
 import { kindByName } from '../entries/index.ts';
@@ -14,6 +13,8 @@ export interface Arrival {
   /** The time of its newest sample. */
   readonly newestMs: number;
 }
+
+type ScopeFinder = (version: Version) => MetricScope | undefined;
 
 export interface FormChange {
   /** The append time from which it applies, Unix ms. */
@@ -68,7 +69,9 @@ export class Schedule {
     this.#periods = periods.map((period) => new Version(period, period.fromMs, period));
   }
 
-  versionOf({ tenant, cluster = '', appendedMs, newestMs }: Arrival): Version | undefined {
+  /** Returns the version that applies to a record, or that would have applied at another append time. */
+  versionOf(arrival: Arrival, appendedMs = arrival.appendedMs): Version | undefined {
+    const { tenant, cluster = '', newestMs } = arrival;
     const isWithin = ({ period }: Version): boolean =>
       period !== undefined &&
       newestMs > (period.starts[`${tenant}\n${cluster}`] ?? period.fromMs) &&
@@ -102,27 +105,34 @@ export class Schedule {
    * Returns the time of the stale marker that takes a sample's place, if the store may still return the raw series
    * beside its aggregate. For a gauge, that is at first the date of the aggregate that has the sample, so that a sum has the series
    * exactly once at every moment.
+   *
+   * @param scopeIn returns the series' metric in a version
    */
-  markerMsOf(arrival: Arrival, labels: readonly Label[], timeMs: number): number | undefined {
-    const formAt = (appendedMs: number): { readonly key: string; readonly form: Aggregated } | undefined => {
-      const version = this.versionOf({ ...arrival, appendedMs });
-      const scope = version?.scopeOf(arrival.tenant, labels);
-      const form = version && scope && this.formOf(version, scope, appendedMs);
-      return scope && form && { key: scope.key, form };
-    };
-    const now = formAt(arrival.appendedMs);
-    if (now === undefined) return undefined;
-    const changes = [...this.versions, ...(this.forms.get(now.key)?.changes ?? [])];
-    const beginnings = changes
-      .map(({ fromMs }) => fromMs)
-      .filter((atMs) => atMs <= arrival.appendedMs && atMs > timeMs - LOOKBACK_MS && formAt(atMs - 1) === undefined);
-    if (beginnings.length === 0) return undefined;
-    const beganMs = Math.max(...beginnings);
-    const { kind, intervalMs } = (formAt(beganMs) ?? now).form;
+  markerMsOf(arrival: Arrival, scopeIn: ScopeFinder, timeMs: number): number | undefined {
+    const version = this.versionOf(arrival);
+    const scope = version && scopeIn(version);
+    const form = version && scope && this.formOf(version, scope, arrival.appendedMs);
+    if (scope === undefined || form === undefined) return undefined;
+    const oldestMs = timeMs - LOOKBACK_MS;
+    let beganMs = oldestMs;
+    for (const changes of [this.versions, this.forms.get(scope.key)?.changes ?? []]) {
+      for (const { fromMs } of changes) {
+        const isLater = fromMs > beganMs && fromMs <= arrival.appendedMs;
+        if (isLater && this.#formAt(arrival, scopeIn, fromMs - 1) === undefined) beganMs = fromMs;
+      }
+    }
+    if (beganMs === oldestMs) return undefined;
+    const { kind, intervalMs } = this.#formAt(arrival, scopeIn, beganMs) ?? form;
     if (kind === 'counter') return timeMs;
     // Later markers are not dated ahead, so that the series may go raw again.
     const lastEarlyMs = beganMs + 2 * intervalMs + DATED_AFTER_MS;
     return Math.max(timeMs, cutOf(Math.min(timeMs, lastEarlyMs), intervalMs) + DATED_AFTER_MS);
+  }
+
+  #formAt(arrival: Arrival, scopeIn: ScopeFinder, appendedMs: number): Aggregated | undefined {
+    const version = this.versionOf(arrival, appendedMs);
+    const scope = version && scopeIn(version);
+    return version && scope && this.formOf(version, scope, appendedMs);
   }
 
   /** Returns from when on a metric may go raw again. Until then, a store would refuse samples older than a marker. */

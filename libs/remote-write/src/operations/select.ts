@@ -1,4 +1,4 @@
-import type { Fingerprint, Label } from '@tandem/prometheus/series';
+import type { Fingerprint } from '@tandem/prometheus/series';
 
 import type { Failure } from '../problem.ts';
 import type { Protocol } from '../protocol.ts';
@@ -6,20 +6,14 @@ import { countSeriesOf, dataPointsOf } from '../wire/histogram-parts.ts';
 import { builderFor, buildWithMetadata, copyMetadata } from '../wire/request-builder.ts';
 import { walkOver } from '../wire/walker.ts';
 import { describeSeries } from './canonical.ts';
-import { decodeLabels } from './decode.ts';
 
 /**
  * Decides about a series by the signed halves of its fingerprint.
  *
  * @param countSeries returns the fingerprint of the `_count` that belongs to a bucket, a quantile or a sum. It is only
- * valid during the call, and so is `labels`.
+ * valid during the call.
  */
-export type SeriesSelector = (
-  high: number,
-  low: number,
-  countSeries: () => Fingerprint | undefined,
-  labels: () => readonly Label[],
-) => boolean;
+export type SeriesSelector = (high: number, low: number, countSeries: () => Fingerprint | undefined) => boolean;
 
 /** What was left out of a request. */
 export interface LeftOut {
@@ -52,13 +46,12 @@ export function selectSeries(
 ): Selected | Failure {
   return walkOver(protocol, data, { clusterLabel: null, replicaLabel, fingerprints: true }, (walker): Selected => {
     const countSeries = countSeriesOf(walker);
-    const labels = (): readonly Label[] => decodeLabels(walker);
     const leftOut = { samples: 0, histograms: 0, exemplars: 0, points: 0, first: '' };
     const dropped: number[] = [];
     let count = 0;
     for (; walker.next(); count++) {
       const { series } = walker;
-      if (isKept(series.high, series.low, countSeries, labels)) continue;
+      if (isKept(series.high, series.low, countSeries)) continue;
       const histograms = series.items.histograms();
       if (dropped.push(count) === 1) leftOut.first = describeSeries(walker);
       leftOut.samples += series.items.length - histograms;

@@ -2,7 +2,7 @@ import type { Failure } from '../problem.ts';
 import { V1 } from '../protobuf/tags.ts';
 import { Writer } from '../protobuf/writer.ts';
 import type { Protocol } from '../protocol.ts';
-import { builderFor } from '../wire/request-builder.ts';
+import { builderFor, type RequestBuilder } from '../wire/request-builder.ts';
 import { WalkError } from '../wire/walk-error.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 import { sampleBytes } from './encode.ts';
@@ -41,21 +41,14 @@ export function staleMarkers(protocol: Protocol, data: Uint8Array, options: Stal
   const { replicaLabel, markerOf } = options;
   return walkOver(protocol, data, { clusterLabel: null, replicaLabel, fingerprints: true }, (walker) => {
     const builder = builderFor(walker);
-    const part = new Writer();
-    const sample = new Writer();
+    const writer = new MarkerWriter(walker, builder);
     let markers = 0;
     let minTimestampMs: number | undefined;
     let maxTimestampMs: number | undefined;
     while (walker.next()) {
       const timestampMs = markerOf(walker.series.high, walker.series.low);
       if (timestampMs === undefined) continue;
-      if (!Number.isSafeInteger(timestampMs)) {
-        throw new WalkError('invalid-timestamp', `a stale marker's time, ${timestampMs}, is not a whole number of ms`);
-      }
-      sample.clear();
-      // Samples have the same field number and encoding in both protocols.
-      sample.field(V1.series.sample, sampleBytes(part, { value: NaN, timestampMs, stale: true }));
-      builder.add(labelsWithoutReplica(walker), sample.view());
+      writer.add(timestampMs);
       markers++;
       minTimestampMs = Math.min(minTimestampMs ?? Infinity, timestampMs);
       maxTimestampMs = Math.max(maxTimestampMs ?? -Infinity, timestampMs);
@@ -63,6 +56,30 @@ export function staleMarkers(protocol: Protocol, data: Uint8Array, options: Stal
     const body = markers > 0 ? builder.build() : new Uint8Array(0);
     return { ok: true, body, markers, minTimestampMs, maxTimestampMs };
   });
+}
+
+/** Adds stale markers to a request that is being built. */
+export class MarkerWriter {
+  readonly #walker: Walker;
+  readonly #builder: RequestBuilder;
+  readonly #part = new Writer();
+  readonly #sample = new Writer();
+
+  constructor(walker: Walker, builder: RequestBuilder) {
+    this.#walker = walker;
+    this.#builder = builder;
+  }
+
+  /** Adds a marker for the walker's current series, at a time in Unix ms. */
+  add(timestampMs: number): void {
+    if (!Number.isSafeInteger(timestampMs)) {
+      throw new WalkError('invalid-timestamp', `a stale marker's time, ${timestampMs}, is not a whole number of ms`);
+    }
+    this.#sample.clear();
+    // Samples have the same field number and encoding in both protocols.
+    this.#sample.field(V1.series.sample, sampleBytes(this.#part, { value: NaN, timestampMs, stale: true }));
+    this.#builder.add(labelsWithoutReplica(this.#walker), this.#sample.view());
+  }
 }
 
 function labelsWithoutReplica(walker: Walker): readonly number[] {

@@ -19,6 +19,7 @@ import {
   toCanonical,
   toV1,
   toV2,
+  withdrawSeries,
   removeBlanked,
   strip,
 } from '../../src/index.ts';
@@ -53,6 +54,7 @@ function results(version: Protocol, bytes: Uint8Array): unknown[] {
     [seen, scan(version, bytes, LABELS, LIMITS)],
     toCanonical(version, bytes, LIMITS),
     staleMarkers(version, bytes, { replicaLabel: '__replica__', markerOf }),
+    withdrawSeries(version, bytes, { includes: (_high, low) => (low & 1) === 0, markerMsFor: () => 1 }),
     scan(version, bytes, LABELS),
     decode(version, bytes),
     split(version, bytes, { ...LABELS, partitions: 2 }),

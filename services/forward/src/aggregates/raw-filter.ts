@@ -2,29 +2,11 @@ import { type Arrival, LOOKBACK_MS, type MetricScope, type Schedule, type Versio
 import type { Label } from '@tandem/prometheus/series';
 import { FingerprintMap } from '@tandem/promql';
 import type { DedupedHeaders } from '@tandem/records';
-import {
-  compress,
-  decompress,
-  encode,
-  type Failure,
-  merge,
-  type Protocol,
-  readSamples,
-  selectSeries,
-  type SeriesInput,
-} from '@tandem/remote-write';
+import { type Failure, type Protocol, type Withdrawal, type Withdrawn, withdrawSeries } from '@tandem/remote-write';
 import { entryOf } from '@tandem/runtime/maps';
 
-export interface Reduced {
-  readonly ok: true;
-  /** Uncompressed. It is `undefined` if nothing has changed. */
-  readonly body: Uint8Array | undefined;
-  readonly removedSamples: number;
-  readonly markers: number;
-}
-
 /** Removes the samples that aggregates stand for from an uncompressed body. */
-export type Reduce = (protocol: Protocol, data: Uint8Array) => Reduced | Failure;
+export type Reduce = (protocol: Protocol, data: Uint8Array) => Withdrawn | Failure;
 
 const NONE = -1;
 /** The series are looked at again after this time, so that those which have ended are forgotten. */
@@ -35,16 +17,83 @@ class Scopes {
   readonly #ids = new FingerprintMap();
   readonly #scopes: MetricScope[] = [];
   readonly #idsByKey = new Map<string, number>();
+  readonly #version: Version;
+  readonly #tenant: string;
 
-  of(high: number, low: number, find: () => MetricScope | undefined): MetricScope | undefined {
+  constructor(version: Version, tenant: string) {
+    this.#version = version;
+    this.#tenant = tenant;
+  }
+
+  of(high: number, low: number, labels: () => readonly Label[]): MetricScope | undefined {
     let id = this.#ids.get(high, low);
     if (id === undefined) {
-      const scope = find();
-      id = scope === undefined ? NONE : entryOf(this.#idsByKey, scope.key, () => this.#scopes.push(scope) - 1);
+      id = this.#idOf(this.#version.scopeOf(this.#tenant, labels()));
       this.#ids.set(high, low, id);
     }
     return id === NONE ? undefined : this.#scopes[id];
   }
+
+  #idOf(scope: MetricScope | undefined): number {
+    if (scope === undefined) return NONE;
+    return entryOf(this.#idsByKey, scope.key + (scope.entryType ?? ''), () => this.#scopes.push(scope) - 1);
+  }
+}
+
+interface RecordFacts {
+  readonly schedule: Schedule;
+  readonly arrival: Arrival;
+  readonly version: Version;
+  /** The time of the record's oldest sample, Unix ms. */
+  readonly oldestMs: number;
+  readonly scopesOf: (version: Version) => Scopes;
+}
+
+/** Chooses the series of one record that aggregates stand for. */
+class AggregatedSeries implements Withdrawal {
+  readonly #record: RecordFacts;
+  readonly #scopes: Scopes;
+  readonly #series = { high: 0, low: 0, labels: (): readonly Label[] => [] };
+  /** The series of a metric follow each other, so the schedule is asked only when the metric changes. */
+  #scope: MetricScope | undefined;
+  /** A store may still return the last raw sample of a metric that is `newly-aggregated`. */
+  #standing: 'raw' | 'newly-aggregated' | 'aggregated' = 'raw';
+
+  constructor(record: RecordFacts) {
+    this.#record = record;
+    this.#scopes = record.scopesOf(record.version);
+  }
+
+  includes(high: number, low: number, labels: () => readonly Label[]): boolean {
+    const scope = this.#scopes.of(high, low, labels);
+    if (scope === undefined) return false;
+    this.#series.high = high;
+    this.#series.low = low;
+    this.#series.labels = labels;
+    if (scope !== this.#scope) this.#turnTo(scope);
+    return this.#standing !== 'raw';
+  }
+
+  /** Without a marker, a sum would have the series twice for five minutes. */
+  markerMsFor(timeMs: number, isHistogram: boolean): number | undefined {
+    if (this.#standing !== 'newly-aggregated') return undefined;
+    const { schedule, arrival } = this.#record;
+    const markerMs = schedule.markerMsOf(arrival, this.#scopeIn, timeMs);
+    // Prometheus refuses a second marker for the same time if the series has histograms.
+    return markerMs !== undefined && isHistogram ? timeMs : markerMs;
+  }
+
+  #turnTo(scope: MetricScope): void {
+    const { schedule, version, arrival, oldestMs } = this.#record;
+    this.#scope = scope;
+    if (schedule.formOf(version, scope, arrival.appendedMs) === undefined) this.#standing = 'raw';
+    else this.#standing = schedule.lastChangeMs(scope.key) > oldestMs - LOOKBACK_MS ? 'newly-aggregated' : 'aggregated';
+  }
+
+  readonly #scopeIn = (version: Version): MetricScope | undefined => {
+    const { high, low, labels } = this.#series;
+    return version === this.#record.version ? this.#scope : this.#record.scopesOf(version).of(high, low, labels);
+  };
 }
 
 /** Leaves out of a target's requests what its schedule says that it gets as aggregates. */
@@ -64,65 +113,9 @@ export class RawFilter {
     const version = this.#schedule.versionOf(arrival);
     if (version === undefined || version.settings.entries.length === 0) return undefined;
     const oldestMs = headers.span?.minTimestampMs ?? appendedMs;
-    return (protocol, data) => this.#reduce(protocol, data, { arrival, version, oldestMs });
-  }
-
-  #reduce(
-    protocol: Protocol,
-    data: Uint8Array,
-    { arrival, version, oldestMs }: { readonly arrival: Arrival; readonly version: Version; readonly oldestMs: number },
-  ): Reduced | Failure {
-    const schedule = this.#schedule;
-    const scopes = this.#scopesOf(version, arrival.tenant);
-    let readLabels = (): readonly Label[] => [];
-    const find = (): MetricScope | undefined => version.scopeOf(arrival.tenant, readLabels());
-    /** The series that the store may still return from their last raw sample. */
-    const recent = new FingerprintMap();
-    let last = { scope: undefined as MetricScope | undefined, isTaken: false, isRecent: false };
-    const rest = selectSeries(protocol, data, null, (high, low, _countSeries, labels) => {
-      readLabels = labels;
-      const scope = scopes.of(high, low, find);
-      if (scope === undefined) return true;
-      if (scope !== last.scope) {
-        const isTaken = schedule.formOf(version, scope, arrival.appendedMs) !== undefined;
-        last = { scope, isTaken, isRecent: isTaken && schedule.lastChangeMs(scope.key) > oldestMs - LOOKBACK_MS };
-      }
-      if (last.isRecent) recent.set(high, low, 0);
-      return !last.isTaken;
-    });
-    if (!rest.ok) return rest;
-    const { body, leftOut } = rest;
-    const removedSamples = leftOut.samples + leftOut.histograms;
-    const markers = recent.size === 0 ? [] : this.#markersOf(protocol, data, arrival, recent);
-    if (body === undefined || markers.length === 0) return { ok: true, body, removedSamples, markers: 0 };
-    const parts = [body, encode(protocol, markers)].filter(({ length }) => length > 0);
-    const merged = merge(protocol, parts.map(compress));
-    const whole = merged.ok ? decompress(merged.block, Infinity) : merged;
-    return whole.ok ? { ok: true, body: whole.data, removedSamples, markers: markers.length } : whole;
-  }
-
-  /** Returns the stale markers that end raw series in the store. A sum would otherwise have them twice for five minutes. */
-  #markersOf(protocol: Protocol, data: Uint8Array, arrival: Arrival, recent: FingerprintMap): readonly SeriesInput[] {
-    const markers: SeriesInput[] = [];
-    let unmarked: readonly Label[] | undefined;
-    const mark = (timeMs: number, isHistogram: boolean): void => {
-      const markerMs = unmarked && this.#schedule.markerMsOf(arrival, unmarked, timeMs);
-      // Prometheus refuses a second marker for the same time if the series has histograms.
-      const timestampMs = isHistogram ? timeMs : markerMs;
-      if (unmarked !== undefined && markerMs !== undefined && timestampMs !== undefined)
-        markers.push({ labels: unmarked, samples: [{ value: 0, timestampMs, stale: true }] });
-      unmarked = undefined;
-    };
-    readSamples(protocol, data, {
-      series: (high, low, readLabels) => {
-        unmarked = recent.get(high, low) === undefined ? undefined : readLabels();
-        return unmarked === undefined ? NONE : 0;
-      },
-      sample: (_series, timeMs) => mark(timeMs, false),
-      stale: (_series, timeMs) => mark(timeMs, false),
-      histogram: (_series, timeMs) => mark(timeMs, true),
-    });
-    return markers;
+    const scopesOf = (each: Version): Scopes => this.#scopesOf(each, arrival.tenant);
+    const record = { schedule: this.#schedule, arrival, version, oldestMs, scopesOf };
+    return (protocol, data) => withdrawSeries(protocol, data, new AggregatedSeries(record));
   }
 
   #scopesOf(version: Version, tenant: string): Scopes {
@@ -130,7 +123,7 @@ export class RawFilter {
     if (Math.abs(nowMs - this.#cache.sinceMs) > CACHED_MS) this.#cache = { sinceMs: nowMs, byVersion: new WeakMap() };
     const byTenant = this.#cache.byVersion.get(version) ?? new Map<string, Scopes>();
     this.#cache.byVersion.set(version, byTenant);
-    return entryOf(byTenant, tenant, () => new Scopes());
+    return entryOf(byTenant, tenant, () => new Scopes(version, tenant));
   }
 }
 

@@ -97,7 +97,15 @@ export class StepReader {
   #open(partition: number): Cursor {
     const { log, topics } = this.#source;
     const [from, until] = [offsetIn(this.#range[0], partition), offsetIn(this.#range[1], partition)];
-    const request = { topic: topics.deduped, partition, from, until, withMoved: true, signal: this.#signal };
+    const request = {
+      topic: topics.deduped,
+      partition,
+      from,
+      until,
+      withMoved: true,
+      isTransient: true,
+      signal: this.#signal,
+    };
     return { partition, batches: log.read(request)[Symbol.asyncIterator](), records: [], readUpTo: from };
   }
 
