@@ -4,6 +4,7 @@ import { parseArgs } from 'node:util';
 
 import { printReport } from '@tandem/system-tests/harness/report/report';
 
+import { benchAggregates } from './aggregates/benchmark.ts';
 import { benchAlerting } from './alerting/benchmark.ts';
 import { benchAlerts } from './alerts/benchmark.ts';
 import { benchDedup, benchDedupAgainst } from './dedup/benchmark.ts';
@@ -60,6 +61,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   path     CPU and memory of a saturated tandem up from HA pairs to a store, compared with vmagent
   scale    CPU of a saturated tandem up with ten times the series, clusters, tenants or churn
   scale-out CPU and the busiest instance's share, with 1, 2 and 4 instances of each service on Kafka
+  aggregates CPU and memory of a store's aggregates, compared with vmagent's stream aggregation
   ingest   CPU, memory and latency of ingest on both logs, compared with vmagent
   dedup    CPU, memory and failover time of dedup, with requests from a real Prometheus
   alerts   CPU, memory, latency and notification delay, compared with Alertmanager
@@ -81,7 +83,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
              or of all: ${PAGE_PARTS.join(', ')}
 
 These flags change what is measured. Lists are comma-separated:
-  --series     series counts for all, and for rates, wide and waits of rollup (default ${SERIES});
+  --series     series counts for all and aggregates, and for rates, wide and waits of rollup (default ${SERIES});
                a million needs two idle cores and a lot of memory;
                or per replica for paced (default ${PACED.series})
   --loads      loads of paced and path: ${LOADS.join(', ')}
@@ -95,7 +97,7 @@ These flags change what is measured. Lists are comma-separated:
   --clusters   cluster counts of alerting (default ${CLUSTERS})
   --instances  instance counts of scale-out (default ${INSTANCES}), which takes one count of series and one of
                clusters (default ${SCALE_OUT.series} and ${SCALE_OUT.clusters})
-  --against    the path of another build's tandem command, to compare in all, alerting, dedup and paced
+  --against    the path of another build's tandem command, to compare in all, aggregates, alerting, dedup and paced
 `;
 
 const { values, positionals } = parseArgs({
@@ -201,6 +203,8 @@ if (
     seconds: seconds ?? SCALE_OUT.seconds,
   };
   await show(await benchScaleOut({ ...load, instances, report }));
+} else if (name === 'aggregates') {
+  for (const count of series) await show(await benchAggregates({ series: count, against }));
 } else if (name === 'ingest') {
   const options = { rounds, samplesPerRun, minutes, select: { subjects, workloads }, report };
   for (const part of parts ?? []) await show(await INGEST_PARTS[part](options));

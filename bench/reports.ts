@@ -1,6 +1,7 @@
 import type { Report } from '@tandem/system-tests/harness/report/report';
 import { machineText } from '@tandem/testing';
 
+import { type AggregatesResult, renderAggregates } from './aggregates/benchmark.ts';
 import { type AlertingResult, renderAlerting } from './alerting/benchmark.ts';
 import { type AlertsResult, renderAlerts } from './alerts/benchmark.ts';
 import { type DedupResult, renderDedup } from './dedup/benchmark.ts';
@@ -31,6 +32,7 @@ interface Results {
   readonly 'ingest-growth': IngestGrowthResult;
   readonly 'ingest-memory': IngestMemoryResult;
   readonly 'ingest-otlp': IngestOtlpResult;
+  readonly aggregates: AggregatesResult;
   readonly dedup: DedupResult;
   readonly alerts: AlertsResult;
   readonly alerting: AlertingResult;
@@ -53,6 +55,7 @@ const REPORTS: { [Name in keyof Results]: [title: string, render: (result: Resul
   'ingest-growth': ['Ingest scaling', renderIngestGrowth],
   'ingest-memory': ['Ingest memory', renderIngestMemory],
   'ingest-otlp': ['OTLP', renderIngestOtlp],
+  aggregates: ['Aggregates', renderAggregates],
   dedup: ['Dedup', renderDedup],
   alerts: ['Alerts', renderAlerts],
   alerting: ['Alerting rules', renderAlerting],
