@@ -13,7 +13,7 @@ const NEAR_SERIES_LIMIT = 0.8;
 const MAX_BEHIND_SECONDS = 300;
 
 const CHECK_LATE_SENDERS =
-  'Find out why the senders are silent or late. To wait longer for them, raise dedup.watermark_patience, dedup.watermark_delay or rollup.alerting.max_delay.';
+  'Find out why the senders are silent or late. To wait longer for them, raise dedup.watermark_patience, dedup.watermark_delay or rollup.alerting.max_delay. This also appears if a rule reads series whose exporter sets old timestamps.';
 
 interface Row extends Omit<Finding, 'problem'> {
   readonly metrics: readonly MetricName[];
