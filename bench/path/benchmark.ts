@@ -144,6 +144,7 @@ async function measure(relay: Relay, loads: readonly PairsLoad[], leeway = 0): P
     variant,
     route,
     version,
+    requests: sent.requests,
     samples: sent.samples,
     bytes: total('bytes'),
     cpu: cpuBetween(before, after),

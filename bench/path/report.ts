@@ -13,7 +13,8 @@ export interface PathRun {
   readonly variant?: string | undefined;
   readonly route: RouteId;
   readonly version: string;
-  /** The samples and compressed bytes received from both replicas. */
+  /** The requests, samples and compressed bytes received from both replicas. */
+  readonly requests: number;
   readonly samples: number;
   readonly bytes: number;
   readonly cpu: CpuUsage;

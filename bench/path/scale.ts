@@ -15,6 +15,7 @@ const SIZES: Readonly<Record<string, RealSize>> = {
   '200,000 series, 8 clusters, 8 tenants': USUAL,
   '10 × series': { ...USUAL, series: 10 * USUAL.series },
   '10 × clusters': { ...USUAL, pairs: 80 },
+  '10 × clusters and series': { ...USUAL, pairs: 80, series: 10 * USUAL.series },
   '10 × clusters and tenants': { ...USUAL, pairs: 80, tenants: 80 },
   '10 × churn': { ...USUAL, podLifeMs: POD_LIFE_MS / 10 },
 };
@@ -48,9 +49,10 @@ export function renderScale({ runs }: ScaleResult): readonly string[] {
     cell(own, ownCost, 2),
     ((others[at - 1] ?? usual) / usual).toFixed(2),
     cell(own, (run) => run.peakMemoryBytes / MIB, 0),
+    cell(own, (run) => run.samples / run.requests, 0),
   ]);
   return [
     'One thread gets the real load as fast as it accepts it. The CPU seconds are per million received samples.',
-    table(['', 'CPU s/M', '÷ first row', 'peak MiB'], rows),
+    table(['', 'CPU s/M', '÷ first row', 'peak MiB', 'samples in a request'], rows),
   ];
 }

@@ -30,7 +30,16 @@ describe('the path benchmark', () => {
 
   it('compares runs of the same round, with system time and the broker included', () => {
     const cpu = { userSeconds: 0.5, systemSeconds: 0.5 };
-    const run = { round: 1, route: '1.0', version: '', samples: 1e6, bytes: 0, peakMemoryBytes: 0, cpu } as const;
+    const run = {
+      round: 1,
+      route: '1.0',
+      version: '',
+      requests: 1,
+      samples: 1e6,
+      bytes: 0,
+      peakMemoryBytes: 0,
+      cpu,
+    } as const;
     const runs: PathRun[] = [
       { ...run, subject: 'vmagent-zstd', round: 2 },
       { ...run, subject: 'vmagent-zstd', cpu: { userSeconds: 6, systemSeconds: 0 } },
