@@ -18,6 +18,8 @@ interface WaitingAggregate {
   readonly kind: MetricKind | undefined;
   readonly intervalMs: number;
   readonly isStale: boolean;
+  /** The date of its last sample. */
+  readonly timeMs: number;
   readonly members: readonly Series[];
 }
 
@@ -34,15 +36,16 @@ const SILENT_MS = 1_800_000;
 
 /** An interval waits for its own series alone, and for none that has missed the one before. */
 export function isReady(
-  { kind, intervalMs, isStale, members }: WaitingAggregate,
+  aggregate: WaitingAggregate,
   { timeMs, cutMs = 0, openedMs, lateMs }: Slot,
   { nowMs, cluster, changeMs }: Present,
 ): boolean {
+  const { kind, intervalMs, isStale, members } = aggregate;
   // Series that it has never heard of may be on their way.
   if (nowMs < cutMs + (isStale ? DELIVERY_MS : 0)) return false;
   // A series that goes raw before the sample's date must not be in it.
   const isNearChange = timeMs >= changeMs - DELIVERY_MS && cutMs <= changeMs + intervalMs;
-  if (kind === 'gauge' && !isStale && isNearChange && nowMs < timeMs + DELIVERY_MS) return false;
+  if (kind === 'gauge' && isNearChange && nowMs < timeMs + DELIVERY_MS && isInStore(aggregate)) return false;
   const fromMs = cutMs - intervalMs;
   if (!members.some(({ dueMs }) => dueMs <= cutMs && dueMs > fromMs)) return true;
   if (nowMs >= openedMs + SILENT_MS) return true;
@@ -54,6 +57,14 @@ export function isReady(
     endOfBacklog(cluster, cutMs, intervalMs),
   );
   return cluster.newestMs > cutMs && nowMs >= deadlineMs;
+}
+
+/**
+ * Checks whether the store has a gauge's series in an aggregate already. If an entry drops one more label, that is the
+ * old aggregate. The new one must then wait as long as the old one, or a query for the present would find both.
+ */
+function isInStore({ isStale, timeMs, members }: WaitingAggregate): boolean {
+  return !isStale || members.some(({ state, heldMs }) => state === 'taken' && heldMs > timeMs);
 }
 
 /**

@@ -26,8 +26,9 @@ export class Series {
   state: 'raw' | 'taken' | 'ended' | 'moved' = 'ended';
   /** Whether `value` is the first of a counter, and no store has got it. */
   isFirst = false;
-  /** What it contributes to a gauge, and since when. */
+  /** What it contributes to a gauge. */
   held: Value | undefined;
+  /** Since when it does. If it has just come from another aggregate, this is the time of its last sample there. */
   heldMs = 0;
 
   /** @param high and `low` are the halves of its fingerprint */
@@ -76,8 +77,10 @@ export class Series {
   /** Returns a series that goes on where this one is, for another aggregate. */
   successor(): Series {
     const { timeMs, value, valueMs, stepMs, dueMs, isFirst } = this;
-    const state = this.isLive ? 'raw' : 'ended';
-    return Object.assign(new Series(this.high, this.low), { timeMs, value, valueMs, stepMs, dueMs, state, isFirst });
+    const successor = new Series(this.high, this.low);
+    successor.state = this.isLive ? 'raw' : 'ended';
+    if (this.state === 'taken') successor.heldMs = timeMs;
+    return Object.assign(successor, { timeMs, value, valueMs, stepMs, dueMs, isFirst });
   }
 }
 

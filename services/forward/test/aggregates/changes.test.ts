@@ -45,6 +45,7 @@ const CHANGES = [
   ['adds the first entry', {}, WEB, 0],
   ['adds an entry', OTHER, WEB, 0],
   ['drops another label', WEB, WIDER, 0],
+  ['keeps a label again', WIDER, WEB, 0],
   ['lengthens the interval', WEB, { ...WEB, aggregate_interval: '1m' }, 0],
   ['removes an entry', WEB, OTHER, STEPS],
   ['removes the last entry', WEB, {}, STEPS],
@@ -66,6 +67,25 @@ test.each(['reload', 'restart'].flatMap((how) => CHANGES.map((each) => [how, ...
     expect((await site.replay(after)).select('hits_total')).toEqual(
       expect.arrayContaining([...site.reduced.select('hits_total')]),
     );
+  },
+);
+
+test.each(
+  [151, 156, 161].flatMap((second) => CHANGES.map(([what, before, after]) => ({ second, what, before, after }))),
+)(
+  'when a reload at $second s $what, a query for the present finds each gauge once',
+  async ({ second, before, after }) => {
+    const site = await siteWith(before);
+    await site.runTo(second);
+    await site.reload(after);
+    const wrong: string[] = [];
+
+    await site.runTo(300, (nowMs) => {
+      const sum = site.reduced.sum('queue', nowMs);
+      if (sum !== 20) wrong.push(`${sum} at ${site.second} s`);
+    });
+
+    expect(wrong.join(', ')).toBe('');
   },
 );
 
