@@ -55,7 +55,7 @@ const REPORTS: { [Name in keyof Results]: [title: string, render: (result: Resul
   'ingest-growth': ['Ingest scaling', renderIngestGrowth],
   'ingest-memory': ['Ingest memory', renderIngestMemory],
   'ingest-otlp': ['OTLP', renderIngestOtlp],
-  aggregates: ['Aggregates', renderAggregates],
+  aggregates: ['Cost of aggregates', renderAggregates],
   dedup: ['Dedup', renderDedup],
   alerts: ['Alerts', renderAlerts],
   alerting: ['Alerting rules', renderAlerting],
