@@ -9,7 +9,7 @@ import { OTHER_BUILD } from '../paced/report.ts';
 import { Senders } from '../paced/senders.ts';
 import { type Aggregating, aggregatingTandem, aggregatingVmagent, INTERVAL, WITHOUT } from './programs.ts';
 
-/** Tandem begins to aggregate after about 90 s, and then sends stale markers for the raw series for five minutes. */
+/** The benchmark measures once while Tandem sends stale markers, which is from about 90 to 390 s, and once afterwards. */
 const PHASE_STARTS_MS = { switching: 150_000, settled: 420_000 } as const;
 /** A phase includes one snapshot of Tandem's totals. */
 const PHASE_MS = 120_000;
@@ -39,7 +39,7 @@ export interface AggregatesResult {
   readonly phases: Readonly<Record<Phase, readonly Usage[]>>;
 }
 
-/** Measures what it costs to aggregate all pods of the real load. */
+/** Sends the real load of `paced` to Tandem and vmagent, and measures their CPU and memory while they aggregate it. */
 export async function benchAggregates({ series, against }: AggregatesOptions): Promise<AggregatesResult> {
   const environment = { ...(await describeEnvironment()), pinned: false };
   const recordings = await recordExporters();

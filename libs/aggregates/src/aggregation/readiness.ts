@@ -60,8 +60,9 @@ export function isReady(
 }
 
 /**
- * Checks whether the store has a gauge's series in an aggregate already. If an entry drops one more label, that is the
- * old aggregate. The new one must then wait as long as the old one, or a query for the present would find both.
+ * Checks whether forward already sends a gauge's series as part of some aggregate. If a user adds a label to `without`,
+ * the series move to a new aggregate. Forward then holds its first sample back for as long as the old one's stale
+ * marker, because a query for the present would otherwise find both aggregates.
  */
 function isInStore({ isStale, timeMs, members }: WaitingAggregate): boolean {
   return !isStale || members.some(({ state, heldMs }) => state === 'taken' && heldMs > timeMs);

@@ -10,7 +10,7 @@ const [YOUNG_SCRAPES, OLD_SCRAPES] = [2, 10];
 export class Series {
   readonly high: number;
   readonly low: number;
-  /** The beginning of the version of the entries that last placed it. */
+  /** The aggregator chose this series' aggregate by the `aggregate` entries that took effect at this time. */
   versionMs = 0;
   /** The time of its last sample or stale marker. */
   timeMs = -Infinity;
@@ -28,7 +28,7 @@ export class Series {
   isFirst = false;
   /** What it contributes to a gauge. */
   held: Value | undefined;
-  /** Since when it does. If it has just come from another aggregate, this is the time of its last sample there. */
+  /** When the gauge took `held`. A series that has just left another aggregate has its last sample's time here. */
   heldMs = 0;
 
   /** @param high and `low` are the halves of its fingerprint */

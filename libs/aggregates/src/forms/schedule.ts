@@ -69,7 +69,11 @@ export class Schedule {
     this.#periods = periods.map((period) => new Version(period, period.fromMs, period));
   }
 
-  /** Returns the version that applies to a record, or that would have applied at another append time. */
+  /**
+   * Returns the version of the store's `aggregate` entries that forward uses for a record.
+   *
+   * @param appendedMs lets the caller ask what forward would use if the log had got the record at that time
+   */
   versionOf(arrival: Arrival, appendedMs = arrival.appendedMs): Version | undefined {
     const { tenant, cluster = '', newestMs } = arrival;
     const isWithin = ({ period }: Version): boolean =>

@@ -58,7 +58,7 @@ export function staleMarkers(protocol: Protocol, data: Uint8Array, options: Stal
   });
 }
 
-/** Adds stale markers to a request that is being built. */
+/** Copies the labels of a walker's series into a builder's request, with a stale marker as the only sample. */
 export class MarkerWriter {
   readonly #walker: Walker;
   readonly #builder: RequestBuilder;
@@ -76,7 +76,7 @@ export class MarkerWriter {
       throw new WalkError('invalid-timestamp', `a stale marker's time, ${timestampMs}, is not a whole number of ms`);
     }
     this.#sample.clear();
-    // Samples have the same field number and encoding in both protocols.
+    // Remote write 1.0 and 2.0 encode a sample alike, so the field number of 1.0 serves for both.
     this.#sample.field(V1.series.sample, sampleBytes(this.#part, { value: NaN, timestampMs, stale: true }));
     this.#builder.add(labelsWithoutReplica(this.#walker), this.#sample.view());
   }

@@ -9,7 +9,7 @@ import { type Walker, walkOver } from '../wire/walker.ts';
 import { decodeLabels } from './decode.ts';
 import { MarkerWriter } from './stale-markers.ts';
 
-/** Chooses the series that a store no longer gets. */
+/** The caller of {@link withdrawSeries} uses this to say which series to remove, and which of them get a marker. */
 export interface Withdrawal {
   /**
    * Checks whether to leave a series out. It must give the same answer if it is asked twice.

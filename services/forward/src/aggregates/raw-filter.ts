@@ -54,9 +54,9 @@ class AggregatedSeries implements Withdrawal {
   readonly #record: RecordFacts;
   readonly #scopes: Scopes;
   readonly #series = { high: 0, low: 0, labels: (): readonly Label[] => [] };
-  /** The series of a metric follow each other, so the schedule is asked only when the metric changes. */
+  /** The previous series' metric. Senders list a metric's series together, so this class looks it up once for them. */
   #scope: MetricScope | undefined;
-  /** A store may still return the last raw sample of a metric that is `newly-aggregated`. */
+  /** `newly-aggregated` lasts five minutes after a change, because queries can find the last raw sample for that long. */
   #standing: 'raw' | 'newly-aggregated' | 'aggregated' = 'raw';
 
   constructor(record: RecordFacts) {
@@ -74,12 +74,13 @@ class AggregatedSeries implements Withdrawal {
     return this.#standing !== 'raw';
   }
 
-  /** Without a marker, a sum would have the series twice for five minutes. */
+  /** Forward ends the raw series with a marker, or the store would return it beside its aggregate for five minutes. */
   markerMsFor(timeMs: number, isHistogram: boolean): number | undefined {
     if (this.#standing !== 'newly-aggregated') return undefined;
     const { schedule, arrival } = this.#record;
     const markerMs = schedule.markerMsOf(arrival, this.#scopeIn, timeMs);
-    // Prometheus refuses a second marker for the same time if the series has histograms.
+    // Prometheus refuses a second marker for the same time in a series of native histograms.
+    // Forward therefore gives each such marker the timestamp of the sample that it replaces.
     return markerMs !== undefined && isHistogram ? timeMs : markerMs;
   }
 
