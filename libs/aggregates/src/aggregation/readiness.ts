@@ -60,9 +60,9 @@ export function isReady(
 }
 
 /**
- * Checks whether forward already sends a gauge's series as part of some aggregate. If a user adds a label to `without`,
- * the series move to a new aggregate. Forward then holds its first sample back for as long as the old one's stale
- * marker, because a query for the present would otherwise find both aggregates.
+ * Checks whether forward already sends a gauge's series as part of some aggregate. If a user removes a label from
+ * `without`, the series move to a new aggregate. Forward then holds its first sample back for as long as the old one's
+ * stale marker, because a query for the present would otherwise find both aggregates.
  */
 function isInStore({ isStale, timeMs, members }: WaitingAggregate): boolean {
   return !isStale || members.some(({ state, heldMs }) => state === 'taken' && heldMs > timeMs);

@@ -43,11 +43,22 @@ const UNKNOWN_SCRAPE_MS = 1000;
  * so those who leave samples out and the one who adds them up agree, whenever each of them gets there.
  */
 export class Schedule {
-  /** In the order of their announcement. */
-  versions: readonly Version[] = [];
   /** By the key of a scope. */
   readonly forms = new Map<string, FormHistory>();
   #periods: readonly Version[] = [];
+  #versions: readonly Version[] = [];
+  /** When the last version applies that may send series raw again, Unix ms. */
+  #narrowedMs = 0;
+
+  /** In the order of their announcement. */
+  get versions(): readonly Version[] {
+    return this.#versions;
+  }
+
+  set versions(versions: readonly Version[]) {
+    this.#versions = versions;
+    this.#narrowedMs = versions.findLast((version, at) => !version.widens(versions[at - 1]))?.fromMs ?? 0;
+  }
 
   /** What rollup has aggregated before the first version, oldest first. */
   get periods(): readonly AggregatePeriod[] {
@@ -102,7 +113,7 @@ export class Schedule {
   /** Returns when the last change that can make a metric's series go raw applies, or has applied. */
   lastEndMs(key: string): number {
     const last = this.forms.get(key)?.changes.at(-1);
-    return Math.max(this.versions.at(-1)?.fromMs ?? 0, isRaw(last?.form) ? last.fromMs : 0);
+    return Math.max(this.#narrowedMs, isRaw(last?.form) ? last.fromMs : 0);
   }
 
   /**

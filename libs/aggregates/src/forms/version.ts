@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from 'node:util';
+
 import type { Label } from '@tandem/prometheus/series';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import type { AggregatePeriod } from '@tandem/records';
@@ -10,6 +12,7 @@ import {
   type MetricKind,
   valueOf,
 } from '../entries/index.ts';
+import { isWidening } from '../entries/widening.ts';
 
 /** A target's settings for aggregates. */
 export interface AggregateSettings {
@@ -56,6 +59,14 @@ export class Version {
 
   covers(tenant: string): boolean {
     return this.settings.tenants?.includes(tenant) ?? true;
+  }
+
+  /** Checks whether this version is sure to go on aggregating every series that the one before it has aggregated. */
+  widens(before: Version | undefined): boolean {
+    if (before === undefined) return false;
+    const { entries, ...others } = this.settings;
+    const { entries: oldEntries, ...oldOthers } = before.settings;
+    return isDeepStrictEqual(others, oldOthers) && isWidening(oldEntries, entries);
   }
 
   scopeOf(tenant: string, labels: readonly Label[]): Scope | undefined {

@@ -12,6 +12,7 @@ useSites();
 
 const OTHER = { aggregate: [{ match: ['other'], without: ['pod'] }] };
 const WIDER = { aggregate: [{ match: ['{job="web"}'], without: ['pod', 'zone'] }] };
+const ONE_ZONE = { aggregate: [{ match: ['{job="web",zone="z0"}'], without: ['pod'] }] };
 
 /** Four pods in two zones count until `to`. */
 async function siteWith(keys: object, to = Infinity): Promise<Site> {
@@ -38,7 +39,10 @@ async function change(site: Site, how: string, keys: object): Promise<void> {
   await site.start(keys);
 }
 
-/** Where a raw series resumes, neither it nor the total has the step before its first sample. `increase` fills that in. */
+/**
+ * The store has neither the step before a raw series resumes, nor the step after the last raw sample of a series that
+ * joins a metric which is aggregated already. `increase` estimates those.
+ */
 const STEPS = 4 * 150;
 
 const CHANGES = [
@@ -46,6 +50,8 @@ const CHANGES = [
   ['adds an entry', OTHER, WEB, 0],
   ['drops another label', WEB, WIDER, 0],
   ['keeps a label again', WIDER, WEB, 0],
+  ['matches more series and drops another label', ONE_ZONE, WIDER, STEPS / 2],
+  ['matches fewer series and keeps a label again', WIDER, ONE_ZONE, STEPS / 2],
   ['lengthens the interval', WEB, { ...WEB, aggregate_interval: '1m' }, 0],
   ['removes an entry', WEB, OTHER, STEPS],
   ['removes the last entry', WEB, {}, STEPS],
@@ -94,7 +100,10 @@ function growthAcross(store: Site['raw'], second: number): number {
   const jumps = store.select('hits_total').map(({ labels, points }) => {
     const values = points.filter(({ value }) => value !== undefined);
     const next = values.findIndex(({ timeMs }) => timeMs > ms(second));
-    return 'pod' in labels && next > 0 ? (values[next]?.value ?? 0) - (values[next - 1]?.value ?? 0) : 0;
+    const wasAggregated = !values.some(({ timeMs }) => timeMs > ms(second) && timeMs <= ms(second + 15));
+    return 'pod' in labels && wasAggregated && next > 0
+      ? (values[next]?.value ?? 0) - (values[next - 1]?.value ?? 0)
+      : 0;
   });
   return store.growth('hits_total') - jumps.reduce((a, b) => a + b);
 }
