@@ -95,6 +95,7 @@ These flags change what is measured. Lists are comma-separated:
   --encodings  encodings of paced: ${ENCODINGS.join(', ')}
   --slos       SLOs of rollup, with 1000 series each (default ${SLOS})
   --clusters   cluster counts of alerting (default ${CLUSTERS})
+  --partitions the partitions of Tandem's log in alerting (default: Tandem's own)
   --instances  instance counts of scale-out (default ${INSTANCES}), which takes one count of series and one of
                clusters (default ${SCALE_OUT.series} and ${SCALE_OUT.clusters})
   --against    the path of another build's tandem command, to compare in all, aggregates, alerting, dedup and paced
@@ -120,6 +121,7 @@ const { values, positionals } = parseArgs({
     seconds: { type: 'string' },
     rules: { type: 'string' },
     clusters: { type: 'string' },
+    partitions: { type: 'string' },
     instances: { type: 'string', default: INSTANCES },
     slos: { type: 'string' },
   },
@@ -165,6 +167,7 @@ if (
   !((warmUpSeconds ?? Infinity) > 30) ||
   !isPositive(seconds ?? 1) ||
   !clusters.every(isPositive) ||
+  !numbers(values.partitions).every(isPositive) ||
   !instances.every(isPositive) ||
   !encodings ||
   !routes ||
@@ -218,6 +221,7 @@ if (
   const options = {
     rules: values.rules,
     clusters,
+    partitions: numbers(values.partitions)[0],
     warmUpSeconds: warmUpSeconds ?? 300,
     seconds: seconds ?? 180,
     report,

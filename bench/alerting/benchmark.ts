@@ -16,6 +16,7 @@ interface AlertingOptions {
   /** A rule file or a folder of them. */
   readonly rules: string | undefined;
   readonly clusters: readonly number[];
+  readonly partitions: number | undefined;
   /** The command of another build, which runs beside this one. */
   readonly against: string | undefined;
   readonly warmUpSeconds: number;
@@ -38,7 +39,7 @@ const OWN_RULES = 'bench/alerting/rules.yml';
 
 /** Gives `tandem up` and Prometheus the same samples and rules in real time. All sizes run side by side. */
 export async function benchAlerting(options: AlertingOptions): Promise<AlertingResult> {
-  const { warmUpSeconds, seconds, against, report } = options;
+  const { warmUpSeconds, seconds, partitions, against, report } = options;
   const groups = readGroups(options.rules ?? join(ROOT, OWN_RULES));
   const all = groups.flatMap((group) => group.rules);
   const alerting = all.filter((rule) => rule.alerting !== undefined).length;
@@ -50,8 +51,9 @@ export async function benchAlerting(options: AlertingOptions): Promise<AlertingR
   const rulers: Ruler[] = [];
   try {
     for (const clusters of options.clusters) {
-      for (const program of PROGRAMS) rulers.push(await launchRuler(program, clusters, ruleFileOf(groups)));
-      if (against !== undefined) rulers.push(await launchRuler('other build', clusters, ruleFileOf(groups), against));
+      const setup = { clusters, partitions, rules: ruleFileOf(groups) };
+      for (const program of PROGRAMS) rulers.push(await launchRuler(program, setup));
+      if (against !== undefined) rulers.push(await launchRuler('other build', { ...setup, script: against }));
     }
     const [runs] = await Promise.all([
       delay(warmUpSeconds * 1000).then(() => Promise.all(rulers.map((ruler) => ruler.measure(seconds, evaluations)))),

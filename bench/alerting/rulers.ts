@@ -66,8 +66,20 @@ class ProbeSink extends LoopbackServer {
   }
 }
 
-/** @param script the command of the other build */
-export async function launchRuler(program: Program, clusters: number, rules: string, script?: string): Promise<Ruler> {
+interface RulerOptions {
+  readonly clusters: number;
+  /** The text of the rule file. */
+  readonly rules: string;
+  /** Tandem's `stream.partitions`, unless it has the default. */
+  readonly partitions: number | undefined;
+  /** The command of the other build. */
+  readonly script?: string;
+}
+
+export async function launchRuler(
+  program: Program,
+  { clusters, rules, partitions, script }: RulerOptions,
+): Promise<Ruler> {
   const dir = tempDir('bench-alerting');
   const files = [join(dir.path, 'rules.json')] as const;
   await writeFile(files[0], rules);
@@ -75,7 +87,7 @@ export async function launchRuler(program: Program, clusters: number, rules: str
   const alertmanagers = [{ static_configs: [{ targets: [`127.0.0.1:${sink.port}`] }] }];
   const rollup = { rule_files: files, per_cluster: { files }, alerting: { enabled: true, alertmanagers } };
   const peer = await (program !== 'Prometheus'
-    ? launchCountedTandem({ command: 'up', script, config: JSON.stringify({ rollup }) })
+    ? launchCountedTandem({ command: 'up', script, config: JSON.stringify({ rollup, stream: { partitions } }) })
     : launchPrometheus({
         config: JSON.stringify({ rule_files: files, alerting: { alertmanagers } }),
         flags: ['--web.enable-remote-write-receiver'],
