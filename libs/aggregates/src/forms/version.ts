@@ -1,5 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
-
 import type { Label } from '@tandem/prometheus/series';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import type { AggregatePeriod } from '@tandem/records';
@@ -66,7 +64,7 @@ export class Version {
     if (before === undefined) return false;
     const { entries, ...others } = this.settings;
     const { entries: oldEntries, ...oldOthers } = before.settings;
-    return isDeepStrictEqual(others, oldOthers) && isWidening(oldEntries, entries);
+    return JSON.stringify(others) === JSON.stringify(oldOthers) && isWidening(oldEntries, entries);
   }
 
   scopeOf(tenant: string, labels: readonly Label[]): Scope | undefined {
