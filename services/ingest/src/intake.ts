@@ -37,6 +37,11 @@ export interface IntakeOptions {
   /** Returns the encoding to write now. The default is `snappy`. */
   readonly encoding?: () => Encoding;
   readonly reader: RecordReader;
+  /**
+   * Returns the number of partitions over which unpaired series are hashed. No key tells those apart, so it must stay
+   * the same when the log grows. The default is all of `samples`.
+   */
+  readonly unpairedPartitions?: () => Promise<number>;
   /** The topic whose last records show a clock that went back while ingest was stopped. The default is `samples`. */
   readonly lastTimesTopic?: string;
   /** Without it, no other Tandem is looked for. */
@@ -250,7 +255,7 @@ export class Intake {
     const { log, reader, settings, lastTimesTopic = settings.topic } = this.#options;
     try {
       const partitions = await log.partitions(settings.topic);
-      const unpairedPartitions = await log.partitions(settings.unpairedTopic ?? settings.topic);
+      const unpairedPartitions = (await this.#options.unpairedPartitions?.()) ?? partitions;
       this.#recalling ??= readLastTimes(reader, lastTimesTopic).then((timesMs) =>
         this.#arrivals.recall(timesMs, this.#readClocks()),
       );

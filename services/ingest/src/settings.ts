@@ -8,11 +8,6 @@ import type { LimitSettings } from './limits.ts';
 export interface IngestSettings {
   /** Full name of the `samples` topic. */
   readonly topic: string;
-  /**
-   * Full name of a topic with a fixed partition count. Unpaired series, which no key distinguishes, are hashed over
-   * that many partitions. Defaults to `topic`.
-   */
-  readonly unpairedTopic?: string;
   /** Full name of the `heartbeats` topic. */
   readonly heartbeatsTopic: string;
   /** The spread clusters, which must match dedup's. This is only read after the log has responded. */

@@ -12,7 +12,13 @@ import { describeGrowth } from './grow-scenario.ts';
 /** The rule's window is longer than repartitioning takes. */
 const WINDOW_S = 20;
 
-describe('adding partitions to tandem up, on the embedded log', () => {
+/** The second log has fewer partitions for the results of rules than for samples from its start. */
+const GROWTHS = [
+  { from: 4, to: 12 },
+  { from: 9, to: 18 },
+];
+
+describe.each(GROWTHS)('growing tandem up from $from to $to partitions, on the embedded log', ({ from, to }) => {
   const target = new Recorder();
   const folder = tempDir('e2e-grow');
   let tandem: TandemPeer;
@@ -25,7 +31,7 @@ describe('adding partitions to tandem up, on the embedded log', () => {
     tandem = await launchTandem({
       command: 'up',
       config: `
-stream: { partitions: 4 }
+stream: { partitions: ${from} }
 dedup: { failover_timeout: 8s, update_timeout: 1s, update_timeout_jitter: 0s, watermark_delay: 10s, watermark_patience: 15s }
 rollup: { rule_files: ["${rules}"], evaluation_interval: 1s }
 ${forwardTo({ recorder: target })}
@@ -38,7 +44,7 @@ ${forwardTo({ recorder: target })}
     await folder.remove();
   });
 
-  describeGrowth(() => ({
+  describeGrowth(to, () => ({
     ingestUrl: tandem.url,
     dedupUrl: tandem.url,
     configFile: 'up.yaml',

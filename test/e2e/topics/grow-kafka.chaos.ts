@@ -25,7 +25,7 @@ ${forwardTo({ recorder: target })}
   });
   afterAll(() => runAllSteps([() => pipeline.stop(), () => target.stop(), () => broker.stop()]));
 
-  describeGrowth(() => ({
+  describeGrowth(12, () => ({
     ingestUrl: pipeline.fleet.first('ingest').url,
     dedupUrl: pipeline.fleet.first('dedup').url,
     configFile: pipeline.configFile,

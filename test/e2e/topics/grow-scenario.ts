@@ -24,8 +24,8 @@ const RESENDING = 'echo';
 const INTERVAL_MS = 250;
 const SERIES = '{"__name__":"steady"}';
 
-/** Declares the tests that add partitions under load. */
-export function describeGrowth(stage: () => GrowStage): void {
+/** Declares the tests that grow a log to a number of partitions under load. */
+export function describeGrowth(partitions: number, stage: () => GrowStage): void {
   const senders = new Map<string, SteadySender>();
   afterAll(() => {
     for (const sender of senders.values()) sender.abandon();
@@ -58,8 +58,10 @@ export function describeGrowth(stage: () => GrowStage): void {
     await until(() => arrived(RESENDING).length > 10, { what: 'samples to be repeated' });
     await senders.get(`${RESENDING} a`)?.stop();
     const { configFile, folder } = stage();
-    const grown = await runTandem(['topics', 'grow', '--to=12', `--config.file=${configFile}`], { cwd: folder });
-    expect(grown.output).toContain('there are 12 partitions');
+    const grown = await runTandem(['topics', 'grow', `--to=${partitions}`, `--config.file=${configFile}`], {
+      cwd: folder,
+    });
+    expect(grown.output).toContain(`there are ${partitions} partitions`);
     expect(grown.exit.code).toBe(0);
     const counts = CLUSTERS.map((cluster) => arrived(cluster).length);
     await until(() => CLUSTERS.every((cluster, index) => arrived(cluster).length > (counts[index] ?? 0) + 10), {

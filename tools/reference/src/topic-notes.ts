@@ -208,7 +208,9 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       'It has the partition count set by `tandem topics grow`, the end offsets of earlier layouts and the list of ' +
       'spread clusters, where `by` is `target` or absent for `series`. A log that is created on Kafka or with spread clusters ' +
       'starts with such a record. On Kafka it has `isLean`, and the topics of alerts, `instances`, `layout`, ' +
-      '`window-index`, `rule-sets` and the two of aggregates then have one partition each. After a change, the topics of samples, elections and rollups get the suffix `.v1`, ' +
+      '`window-index`, `rule-sets` and the two of aggregates then have one partition each. ' +
+      'A log that is created with over 8 partitions also starts with one, which has `mergePartitions: 8` for `partials` and `rollups`. ' +
+      'After a change, the topics of samples, elections and rollups get the suffix `.v1`, ' +
       '`.v2` and so on. Earlier topics are still read until their records expire. `tandem log restore` ' +
       'repeats the last record, or writes one without a value, with the header `restored`.',
   },

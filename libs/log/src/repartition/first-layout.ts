@@ -1,7 +1,14 @@
 import type { Log, TopicOutcome } from '../log.ts';
 import { isSmallTopic, type TopicId, topicName, type TopicSettings } from '../topics.ts';
 import { countPartitions } from './implied-layout.ts';
-import { layoutRecord, type LogLayout, readLayout, type SpreadClusterLayout } from './layout.ts';
+import {
+  layoutRecord,
+  type LogLayout,
+  MAX_MERGE_PARTITIONS,
+  MERGE_TOPICS,
+  readLayout,
+  type SpreadClusterLayout,
+} from './layout.ts';
 
 export interface FirstLayoutOptions {
   /** The topic name prefix. */
@@ -30,8 +37,10 @@ export async function storeFirstLayout(
   const layout = find('layout');
   if (samples === undefined || clusters === undefined || layout === undefined) return undefined;
   const stored = await readLayout(log, layout.name);
+  const isWide = samples.partitions > MAX_MERGE_PARTITIONS;
+  const needsLayout = spread.length > 0 || hasOtherAdmins || isWide;
   // The layout of an attempt that was interrupted is replaced, even by one without a list.
-  if (stored === undefined ? spread.length === 0 && !hasOtherAdmins : stored.version > 0) return undefined;
+  if (stored === undefined ? !needsLayout : stored.version > 0) return undefined;
   // A log that has only lost one topic is not new.
   const mismatches = await log.checkTopics([samples, clusters]);
   if (mismatches.filter(({ actual }) => actual === 'missing').length < 2) return undefined;
@@ -40,7 +49,16 @@ export async function storeFirstLayout(
   const counts = await Promise.all(small.map(({ name }) => countPartitions(log, name)));
   const isLean = hasOtherAdmins && counts.every((count) => count <= 1);
   const [outcome] = await log.createTopics([isLean ? { ...layout, partitions: 1 } : layout]);
-  const first: LogLayout = { version: 0, partitions: samples.partitions, past: [], ...(isLean && { isLean }) };
-  await log.append([layoutRecord(layout.name, spread.length === 0 ? first : { ...first, spread })]);
+  const ofResults = await Promise.all(MERGE_TOPICS.map((id) => countPartitions(log, topicName(prefix, id))));
+  const isLimited = isWide && ofResults.every((count) => count <= MAX_MERGE_PARTITIONS);
+  const first: LogLayout = {
+    version: 0,
+    partitions: samples.partitions,
+    past: [],
+    ...(isLean && { isLean }),
+    ...(isLimited && { mergePartitions: MAX_MERGE_PARTITIONS }),
+    ...(spread.length > 0 && { spread }),
+  };
+  await log.append([layoutRecord(layout.name, first)]);
   return outcome;
 }

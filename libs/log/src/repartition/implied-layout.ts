@@ -3,7 +3,7 @@
 import { LogError } from '../log-error.ts';
 import type { RecordReader } from '../log.ts';
 import { type TopicId, topicName } from '../topics.ts';
-import { type LogLayout, REPARTITIONED_TOPICS } from './layout.ts';
+import { type LogLayout, MAX_MERGE_PARTITIONS, partitionsOf, REPARTITIONED_TOPICS } from './layout.ts';
 
 /** Dedup writes to every partition of these that is in use, and it starts only once the topics have been checked. */
 const WITNESSES: readonly TopicId[] = ['clusters', 'deduped'];
@@ -23,6 +23,11 @@ export async function impliedLayout(log: Reader, prefix: string, configured: num
   if (counts.length === 0) return undefined;
   if (counts.every((count) => count === configured)) return { version: 0, partitions: configured, past: [] };
   const written = Math.max(...(await Promise.all(WITNESSES.map((id) => countWritten(log, topicName(prefix, id))))));
+  const limited: LogLayout = { version: 0, partitions: configured, mergePartitions: MAX_MERGE_PARTITIONS, past: [] };
+  const fitsLimited = REPARTITIONED_TOPICS.every((id, at) => all[at] === 0 || all[at] === partitionsOf(limited, id));
+  // If only eight partitions have records, the log had eight, and an admin has added to the other topics.
+  if (configured > MAX_MERGE_PARTITIONS && fitsLimited && (written === 0 || written > MAX_MERGE_PARTITIONS))
+    return limited;
   // A log without records cannot show that it was created with the configured count.
   const candidates = written > 0 ? [...counts, configured] : counts;
   return { version: 0, partitions: Math.min(...candidates.filter((count) => count >= written)), past: [] };

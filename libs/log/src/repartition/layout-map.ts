@@ -76,9 +76,9 @@ export class LayoutMap {
 
   /** Returns the settings of the physical topics that only earlier layouts have, oldest first. */
   pastSettings(topics: readonly TopicSettings[]): readonly TopicSettings[] {
-    const { past } = this.layout;
+    const { past, mergePartitions } = this.layout;
     return past.flatMap(({ version, partitions }, at) => {
-      const earlier = new LayoutMap({ version, partitions, past: past.slice(0, at) }, this.#prefix);
+      const earlier = new LayoutMap({ version, partitions, mergePartitions, past: past.slice(0, at) }, this.#prefix);
       return topics.filter(({ name }) => this.#ids.has(name)).map((topic) => earlier.settings(topic));
     });
   }

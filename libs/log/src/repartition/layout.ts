@@ -15,6 +15,8 @@ export interface LogLayout {
   readonly spread?: readonly SpreadClusterLayout[];
   /** Set if the topics that hold little have one partition each. Otherwise they have as many as the log was created with. */
   readonly isLean?: true | undefined;
+  /** The partitions of `partials` and `rollups`, if they have fewer than the log was created with. */
+  readonly mergePartitions?: number | undefined;
   /**
    * Set if the log was moved here from another. Kafka numbers the copies from 0, so this has the offset that the first
    * one had before, by unprefixed physical topic and partition.
@@ -66,6 +68,15 @@ export type RepartitionedTopic = keyof typeof ON_REPARTITION;
 
 export const REPARTITIONED_TOPICS = Object.keys(ON_REPARTITION) as readonly RepartitionedTopic[];
 
+/** The topics of rollup's merge stage. */
+export const MERGE_TOPICS = REPARTITIONED_TOPICS.filter((id) => ON_REPARTITION[id] === 'same');
+
+/**
+ * A new log gives those at most this many partitions. Each partition of `deduped` writes to each of `partials` whenever
+ * a rule group is evaluated, so 64 of both would take 4,096 records for one evaluation.
+ */
+export const MAX_MERGE_PARTITIONS = 8;
+
 /** The part of a logical partition that one layout's physical partition stores. */
 export interface Segment {
   readonly version: number;
@@ -77,7 +88,7 @@ export interface Segment {
 }
 
 export function partitionsOf(layout: LogLayout, topic: RepartitionedTopic): number {
-  return ON_REPARTITION[topic] === 'split' ? layout.partitions : originalPartitions(layout);
+  return ON_REPARTITION[topic] === 'split' ? layout.partitions : (layout.mergePartitions ?? originalPartitions(layout));
 }
 
 /** Returns the partition count that the topics were created with. */
@@ -93,7 +104,7 @@ export function segmentsOf(layout: LogLayout, topic: RepartitionedTopic, partiti
   const segments: Segment[] = [];
   let base = 0;
   for (const { version, partitions, ends } of layout.past) {
-    const physical = partition % (ON_REPARTITION[topic] === 'split' ? partitions : originalPartitions(layout));
+    const physical = partition % (ON_REPARTITION[topic] === 'split' ? partitions : partitionsOf(layout, topic));
     const end = base + (ends[topic]?.[physical] ?? 0);
     segments.push({ version, partition: physical, base: base + startOf(layout, topic, version, physical), end });
     base = end;
@@ -188,7 +199,7 @@ export async function waitForOtherLayout(
 function decode(topic: string, value: Uint8Array | null): LogLayout | undefined {
   if (value === null) return undefined;
   const parsed = JSON.parse(new TextDecoder().decode(value)) as StoredLayout;
-  const { version, partitions, spread, isLean, copied } = parsed;
+  const { version, partitions, spread, isLean, mergePartitions, copied } = parsed;
   const { past } = copied ?? parsed;
   if (version !== undefined && partitions !== undefined && past !== undefined) {
     return {
@@ -197,6 +208,7 @@ function decode(topic: string, value: Uint8Array | null): LogLayout | undefined 
       past,
       ...(spread === undefined ? {} : { spread }),
       ...(isLean && { isLean }),
+      ...(mergePartitions !== undefined && { mergePartitions }),
       ...copied,
     };
   }

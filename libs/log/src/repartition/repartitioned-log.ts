@@ -19,6 +19,7 @@ import { impliedLayout } from './implied-layout.ts';
 import { LayoutMap, repartitionedTopicsByName } from './layout-map.ts';
 import {
   type LogLayout,
+  originalPartitions,
   physicalTopicName,
   readLayout,
   type RepartitionedTopic,
@@ -208,6 +209,13 @@ export class RepartitionedLog implements Log {
     const actual = await this.#log.partitions(topic);
     const inUse = (await this.#mapInUse())?.partitionsOf(topic) ?? actual;
     return this.#topics.has(topic) ? inUse : Math.min(inUse, actual);
+  }
+
+  /** Returns the partitions that `samples` was created with, however it has grown since. */
+  async originalPartitions(): Promise<number> {
+    const map = await this.#mapInUse();
+    if (map === undefined) return this.#log.partitions(topicName(this.#options.prefix, 'samples'));
+    return originalPartitions(map.layout);
   }
 
   async join(request: JoinRequest): Promise<Membership> {

@@ -107,8 +107,8 @@ export class Backfill {
     const store = new StoreReader(client);
     const isNanStale = await store.isNanStale(this.range.toMs);
     const partitions = await log.partitions(settings.topics.deduped);
-    // Ingest spreads unpaired series over as many partitions as `rollups` has, because that topic never grows.
-    const unpairedPartitions = await log.partitions(settings.topics.rollups);
+    // Ingest spreads unpaired series over the partitions that the log was created with, and `windows` keeps that number.
+    const unpairedPartitions = await log.partitions(settings.topics.windows);
     await this.#index.refresh(signal);
     const raw = selections.filter((selection) => selection.kind === 'raw');
     const computed = selections.filter(({ kind }) => kind !== 'raw');

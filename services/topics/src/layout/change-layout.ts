@@ -154,6 +154,7 @@ async function drainedLayout(
         spread,
         starts: current.starts,
         isLean: current.isLean,
+        mergePartitions: current.mergePartitions,
       };
       await log.createTopics(physicalTopics(config, layout));
       return { layout, moved };

@@ -145,6 +145,7 @@ function ingest({ config, logger, metrics, encoding }: ServiceOptions, log: Repa
   const service = createIngest({
     log,
     reader: log,
+    unpairedPartitions: () => log.originalPartitions(),
     // Kafka's ACLs need not let ingest read `samples`.
     lastTimesTopic: topicName(kafka.topic_prefix, driver === 'kafka' ? 'clusters' : 'samples'),
     settings: ingestSettings(config),

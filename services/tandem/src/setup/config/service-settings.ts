@@ -13,7 +13,6 @@ export function ingestSettings(config: TandemConfig): IngestSettings {
   return {
     ...tenantSettings(config),
     topic: topicName(stream.kafka.topic_prefix, 'samples'),
-    unpairedTopic: topicName(stream.kafka.topic_prefix, 'rollups'),
     heartbeatsTopic: topicName(stream.kafka.topic_prefix, 'heartbeats'),
     spread: stream.spread,
     firstSeriesDecides: ingest.first_series_decides,

@@ -88,7 +88,7 @@ export const streamSection = section({
     .max(10_000)
     .default(8)
     .describe(
-      'Number of partitions for new topics, except the small ones on Kafka. Startup fails if the topics have never had this number. Use `tandem topics grow` to add partitions.',
+      'Number of partitions for new topics, except the small ones on Kafka. The two topics of rules get at most 8. Startup fails if the topics have never had this number. Use `tandem topics grow` to add partitions.',
     ),
   encoding: z
     .enum(['snappy', 'compact'])
