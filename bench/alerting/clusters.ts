@@ -36,10 +36,10 @@ export async function sendClusters(
   const send = async (cluster: number): Promise<void> => {
     const urls = receivers.filter(({ clusters }) => cluster < clusters).map(({ url }) => `${url}/api/v1/write`);
     let dueMs = startMs + Math.round(((cluster * GOLDEN_RATIO) % 1) * INTERVAL_MS);
-    await delay(dueMs - Date.now());
+    await delay(Math.max(0, dueMs - Date.now()));
     const body = bodyOf(series, cluster, dueMs);
     for (let scrape = 1; dueMs < untilMs; scrape++, dueMs += INTERVAL_MS) {
-      await delay(dueMs - Date.now());
+      await delay(Math.max(0, dueMs - Date.now()));
       const nowMs = Date.now();
       if (nowMs - dueMs > INTERVAL_MS) throw new Error('the senders are a scrape behind: the machine is too slow');
       body.setValues((index) => series[index]?.valueAt(scrape) ?? NaN);
