@@ -1,3 +1,5 @@
+import { setMaxListeners } from 'node:events';
+
 import { hasEnded, isSameScope } from '@tandem/runtime/lifecycle';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
@@ -106,6 +108,8 @@ class Client implements EmbeddedLog {
     const read = new AbortController();
     const abort = (): void => read.abort();
     if (this.#isClosing || request.signal?.aborted === true) abort();
+    // The readers of all partitions often share a signal, and Node 20 warns of a leak from the eleventh on.
+    if (request.signal !== undefined) setMaxListeners(Infinity, request.signal);
     request.signal?.addEventListener('abort', abort);
     this.#reads.add(read);
     try {
