@@ -99,6 +99,11 @@ export class RepartitionedLog implements Log {
     return this.#layout?.version ?? 0;
   }
 
+  /** The partitions of that layout, if the log stores it. */
+  get layoutPartitions(): number | undefined {
+    return this.#layout?.partitions;
+  }
+
   /** The spread clusters of that layout, if it names them. */
   get spread(): LogLayout['spread'] {
     return this.#layout?.spread;

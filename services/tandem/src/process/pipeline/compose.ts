@@ -80,7 +80,12 @@ async function pipelineParts(
   );
   const isTls = security?.tls !== undefined;
   const built = await createServices({ ...options, isTls, instances, encoding: encoding.current }, log);
-  const running: RunningConfig = new RunningConfig(config, { ...built, logger, onEncoding: () => encoding.update() });
+  const running: RunningConfig = new RunningConfig(config, {
+    ...built,
+    logger,
+    partitions: () => log.layoutPartitions,
+    onEncoding: () => encoding.update(),
+  });
   readers.current = current;
   readers.rulesLookbackMs = built.rulesLookbackMs;
   const read = (): Promise<Reloaded> => running.apply(readConfig());

@@ -75,6 +75,8 @@ interface ReloadTargets {
   readonly onReloaded?: (config: TandemConfig) => void;
   /** Called when `stream.encoding` has changed. */
   readonly onEncoding?: () => Promise<void>;
+  /** Returns the partitions of the log's stored layout. Following them after `topics grow` needs no restart. */
+  readonly partitions?: () => number | undefined;
   readonly onTargets?: OnTargets | undefined;
   /** Undefined if this process does not run rollup. */
   readonly readRules: ReadRules | undefined;
@@ -123,6 +125,7 @@ export class RunningConfig {
       key === 'log.level' ||
       key === 'process.threads' ||
       key === 'stream.encoding' ||
+      (key === 'stream.partitions' && config.stream.partitions === this.#targets.partitions?.()) ||
       key === 'forward.targets' ||
       isOfIngest(key) ||
       // The topic of the rule sets is checked at startup.

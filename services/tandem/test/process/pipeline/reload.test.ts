@@ -15,6 +15,7 @@ function running(text: string) {
     onDedup: (one: TandemConfig) => dedupConfigs.push(one),
     onTenants: (one: TandemConfig) => tenants.push(one),
     readRules: undefined,
+    partitions: () => 16,
   };
   return {
     logger,
@@ -33,6 +34,14 @@ describe('a configuration reload', () => {
     expect(dedupConfigs.map(({ dedup }) => dedup.failover_timeout)).toEqual([40_000]);
     expect(await config.apply(changed)).toEqual({ applied: [], restart: [] });
     expect(dedupConfigs).toHaveLength(1);
+  });
+
+  test.each([
+    [16, []],
+    [32, ['stream.partitions']],
+  ])('to %i partitions, after the log has grown to 16, needs a restart for %j', async (partitions, restart) => {
+    const { config } = running('');
+    expect(await config.apply(configFromText(`stream: { partitions: ${partitions} }`))).toMatchObject({ restart });
   });
 
   test('applies the tenant limits but no other ingest keys', async () => {
