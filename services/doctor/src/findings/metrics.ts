@@ -61,7 +61,8 @@ const ROWS: readonly Row[] = [
     when: (series, facts) => isRecentLogError(series) && facts.config.stream.driver === 'kafka',
     health: 'failing',
     problem: (list) => `Ingest cannot append to the log (${list('reason')}).`,
-    remedy: 'Check the brokers and the topics’ settings. Prometheus retries for about two hours.',
+    remedy:
+      'Check the brokers and the topics’ settings. Prometheus retries for about two hours. This also appears when "tandem topics grow" or "renew" pauses ingestion.',
     link: '#/system',
   },
   {
@@ -69,7 +70,8 @@ const ROWS: readonly Row[] = [
     when: (series, facts) => isRecentLogError(series) && facts.config.stream.driver === 'embedded',
     health: 'failing',
     problem: (list) => `Ingest cannot append to the log (${list('reason')}).`,
-    remedy: 'Check the free space on the disk. Prometheus retries for about two hours.',
+    remedy:
+      'Check the free space on the disk. Prometheus retries for about two hours. This also appears when "tandem topics grow" or "renew" pauses ingestion.',
     link: '#/system',
   },
   {

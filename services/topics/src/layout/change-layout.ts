@@ -18,6 +18,7 @@ import { actualSpread, keysOf, movedClusters } from './carry-shards.ts';
 import { waitUntilDrained } from './drain.ts';
 import { isLayoutLost, withLayoutLock } from './layout-lock.ts';
 import { currentLayout, type LayoutOptions, physicalTopics, retryWhileUnavailable, sealSamples } from './layout.ts';
+import { pauseIngestion } from './pause.ts';
 import { keyText, populateLayout } from './populate-layout.ts';
 
 interface GrowOptions extends LayoutOptions {
@@ -75,7 +76,7 @@ class LayoutChange {
 
   async apply(claim: Claim, signal: AbortSignal): Promise<LogLayout | undefined> {
     const options = { ...this.#options, signal };
-    const { log, config, report } = options;
+    const { log, config } = options;
     const done = await this.active(signal);
     if (done !== undefined) return done;
     const current = await retryWhileUnavailable(signal, () => currentLayout(log, config));
@@ -84,8 +85,7 @@ class LayoutChange {
     if (problem !== undefined) throw new RangeError(`cannot have ${partitions} partitions: ${problem}`);
     if (partitions === current.partitions && spread === undefined) return undefined;
     this.#hasSealed = true;
-    await retryWhileUnavailable(signal, () => sealSamples(options, true));
-    report('ingestion is paused: senders buffer their samples');
+    await pauseIngestion(options);
     const layout = await drainedLayout({ ...options, partitions }, current);
     const record = layoutRecord(topicName(config.stream.kafka.topic_prefix, 'layout'), layout);
     if ((record.value?.length ?? 0) > MAX_LAYOUT_BYTES) {

@@ -6,6 +6,7 @@ import type { TopicsConfig } from '../config.ts';
 import { consumersOf, describeLag, electorOf, hasRead, type LagLog, snapshotEndOffsets } from '../lag/consumer-lag.ts';
 import { withActiveLayout } from '../setup/active-layout.ts';
 import { type LayoutOptions, retryWhileUnavailable, sealSamples } from './layout.ts';
+import { pauseIngestion } from './pause.ts';
 
 const POLL_MS = 500;
 /** Dedup commits ten times a second while it works, so it cannot look idle for this long. */
@@ -28,6 +29,8 @@ export async function waitUntilDrained(options: LayoutOptions): Promise<string> 
   let ends = '';
   let sinceMs = performance.now();
   const stall = new StallDetector(2 * Math.min(quietMs, QUIET_MS));
+  // By default this is 30 s, after which forward's own request to a store would have timed out.
+  const storeStall = new StallDetector(10 * Math.min(quietMs, QUIET_MS));
   let failures = 0;
   const onUnavailable = (): void => {
     failures++;
@@ -48,6 +51,12 @@ export async function waitUntilDrained(options: LayoutOptions): Promise<string> 
     // Failed transactions also move the end offsets, so a stall is detected from the elector's lag.
     const elections = lagging.filter((description) => description.includes(elector.topic));
     if (stall.isReached(elections.join())) await flushPendingElections(options, view);
+    const stores = lagging.filter((description) => description.startsWith('forward'));
+    if (storeStall.isReached(stores.join()) && stores.length > 0) {
+      await pauseIngestion(options);
+      sinceMs = performance.now();
+      continue;
+    }
     const waiting =
       lagging.length === 0
         ? 'all consumers have caught up; waiting for writes to stop'

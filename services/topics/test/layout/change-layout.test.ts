@@ -59,6 +59,12 @@ function sample(key: Uint8Array): OutgoingRecord {
   return { topic: topic('samples'), partition: partitionOf(key, 2), key, value: VALUE };
 }
 
+const FOR_STORE: OutgoingRecord = { topic: topic('deduped'), partition: 0, key: clusterKey('t', 'c'), value: VALUE };
+
+function deliverAll(log: MemoryLog): Promise<void> {
+  return readAll(log, 'tandem.forward.store', [topic('deduped')]);
+}
+
 async function keysIn(log: MemoryLog, partition: number): Promise<string[]> {
   const view = withActiveLayout(log, CONFIG);
   const { start, end } = await view.bounds(topic('clusters'), partition);
@@ -91,6 +97,48 @@ describe('adding partitions', () => {
     expect(await withActiveLayout(log, CONFIG).partitions(topic('samples'))).toBe(4);
     // The old layout's topic stays sealed.
     await expect(log.append([sample(clusterKey('t', 'c'))])).rejects.toMatchObject({ reason: 'unavailable' });
+  });
+
+  test('does not pause ingestion while a store is down', async () => {
+    const log = await newLog();
+    await log.append([FOR_STORE]);
+
+    const { messages, grown } = growing(log, 4);
+    await untilReported(messages, 'forward to store');
+
+    expect(await log.isSealed(topic('samples'))).toBe(false);
+    await deliverAll(log);
+    await expect(grown).resolves.toMatchObject({ partitions: 4 });
+  });
+
+  test('resumes ingestion if a store goes down during the pause, and goes on when it is back', async () => {
+    const log = await newLog();
+    await log.append([sample(clusterKey('t', 'c'))]);
+    const { messages, grown } = growing(log, 4);
+    await untilReported(messages, 'waiting for dedup');
+
+    await log.append([FOR_STORE]);
+    await readAll(log, 'tandem.dedup', [topic('samples')]);
+
+    await pollEveryTurn('ingestion to resume', async () => !(await log.isSealed(topic('samples'))));
+    await deliverAll(log);
+    await expect(grown).resolves.toMatchObject({ partitions: 4 });
+  });
+
+  test('pauses ingestion for a store that takes samples but falls further behind', async () => {
+    const log = await newLog();
+    await log.append([FOR_STORE]);
+    const { messages, grown } = growing(log, 4);
+    await untilReported(messages, 'forward to store');
+
+    await log.append([1, 2].map(() => ({ ...FOR_STORE, partition: 1 })));
+    const committed = log.committed.bind(log);
+    log.committed = (group, name, partition) =>
+      name === topic('deduped') && partition === 0 ? Promise.resolve(1) : committed(group, name, partition);
+
+    await untilReported(messages, 'ingestion is paused');
+    await deliverAll(log);
+    await expect(grown).resolves.toMatchObject({ partitions: 4 });
   });
 
   test('keeps the old layout and resumes ingestion when aborted', async () => {
