@@ -10,12 +10,34 @@ export function laneOf(tenant: string, cluster?: string): Lane {
 /** No tenant's name has this character. */
 const RECORDING = '\t';
 
+/** The names are forgotten at this number, so that clusters which come and go do not fill the memory. */
+const MAX_KEPT_NAMES = 10_000;
+
+/**
+ * Keeps the results of a function that derives one name from another. Each step of a rule group looks up all its lanes
+ * in several maps, and V8 has to hash a string that has just been made.
+ */
+function remembered(derive: (lane: Lane) => Lane): (lane: Lane) => Lane {
+  const names = new Map<Lane, Lane>();
+  return (lane) => {
+    const known = names.get(lane);
+    if (known !== undefined) return known;
+    if (names.size >= MAX_KEPT_NAMES) names.clear();
+    const name = derive(lane);
+    names.set(lane, name);
+    return name;
+  };
+}
+
+const withMark = remembered((lane) => RECORDING + lane);
+const withoutMark = remembered((lane) => lane.slice(RECORDING.length));
+
 /**
  * Where alerts cannot wait for all samples, a lane's recording rules follow it in a lane of their own. That one is never
  * ahead, and a position that does not name it has it where the other is.
  */
 export function recordingLaneOf(lane: Lane): Lane {
-  return isRecordingLane(lane) ? lane : RECORDING + lane;
+  return isRecordingLane(lane) ? lane : withMark(lane);
 }
 
 export function isRecordingLane(lane: Lane): boolean {
@@ -24,7 +46,7 @@ export function isRecordingLane(lane: Lane): boolean {
 
 /** Returns the lane that a recording lane follows, and any other as it is. */
 export function leadingLaneOf(lane: Lane): Lane {
-  return isRecordingLane(lane) ? lane.slice(RECORDING.length) : lane;
+  return isRecordingLane(lane) ? withoutMark(lane) : lane;
 }
 
 /** What a tick does in a lane. It is `whole`, or first `provisional` for its alerts and later `recording`. */
@@ -64,6 +86,7 @@ export function levelAt(atMs: number): Position {
 }
 
 export function timeOf({ atMs, behind }: Position, lane: Lane): number {
+  if (behind.size === 0) return atMs;
   return behind.get(lane) ?? behind.get(leadingLaneOf(lane)) ?? atMs;
 }
 
@@ -82,9 +105,11 @@ export function withRecordingLanes(position: Position): Position {
 
 /** Leaves out the recording lanes that have caught up. */
 export function withoutLevelLanes({ atMs, behind }: Position): Position {
-  const isNeeded = ([lane, timeMs]: readonly [Lane, number]): boolean =>
-    !isRecordingLane(lane) || timeMs !== behind.get(leadingLaneOf(lane));
-  return { atMs, behind: new Map([...behind].filter(isNeeded)) };
+  const needed = new Map<Lane, number>();
+  behind.forEach((timeMs, lane) => {
+    if (!isRecordingLane(lane) || timeMs !== behind.get(leadingLaneOf(lane))) needed.set(lane, timeMs);
+  });
+  return { atMs, behind: needed };
 }
 
 /** Returns how far the alerts have come. */

@@ -13,6 +13,7 @@ import {
   sourceLeavesOf,
 } from '@tandem/rules/groups';
 import { type Lane, laneOf, passIn } from '@tandem/rules/lanes';
+import { entryOf } from '@tandem/runtime/maps';
 
 import type { TickStep } from './schedule.ts';
 import type { LastSeen } from './sender-clock.ts';
@@ -45,7 +46,11 @@ export function partialsOf(
     }
   };
   if (hasLanePerCluster(group)) {
-    add('on-time', leaves, (cluster) => (passIn(laneOf(tenant, cluster), includes) === undefined ? undefined : timeMs));
+    // Every leaf asks about every cluster.
+    const known = new Map<string, boolean>();
+    const isInStep = (cluster: string): boolean =>
+      entryOf(known, cluster, () => passIn(laneOf(tenant, cluster), includes) !== undefined);
+    add('on-time', leaves, (cluster) => (isInStep(cluster) ? timeMs : undefined));
     return partials;
   }
   const dueOf = (rules: readonly PlannedRule[]): readonly Leaf[] => {
