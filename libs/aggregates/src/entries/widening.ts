@@ -5,12 +5,13 @@ import { metricOf, parseSelector } from '@tandem/promql/syntax';
 import { type AggregateScope, isOfPrometheus } from './index.ts';
 
 /**
- * Checks whether an edit is sure to send none of the aggregated series raw again. That holds if a user adds an entry,
- * adds a label to `without`, or removes a matcher. Two different regular expressions are not compared, so changing
- * one gives `false`.
+ * Checks whether the new entries are sure to take every series that the old ones took. They are if a user adds an
+ * entry, adds a label to `without`, or removes a matcher. This function cannot compare two different regular
+ * expressions, so it returns `false` if the user has changed one.
  */
 export function isWidening(before: readonly AggregateScope[], after: readonly AggregateScope[]): boolean {
-  // A series that loses or regains `job` belongs to another metric, which is sent raw until it has a form.
+  // Forward learns a metric's type and interval for each job. If a series loses or regains `job`, forward has to learn
+  // them again, and sends the series raw meanwhile.
   const dropsJob = new Set([...before, ...after].map(({ without }) => without.includes('job')));
   if (dropsJob.size > 1) return false;
   return before.every((old) => {

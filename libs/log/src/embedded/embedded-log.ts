@@ -108,7 +108,7 @@ class Client implements EmbeddedLog {
     const read = new AbortController();
     const abort = (): void => read.abort();
     if (this.#isClosing || request.signal?.aborted === true) abort();
-    // The readers of all partitions often share a signal, and Node 20 warns of a leak from the eleventh on.
+    // Callers often pass one signal for all partitions. Node 20 warns of a leak once a signal has eleven listeners.
     if (request.signal !== undefined) setMaxListeners(Infinity, request.signal);
     request.signal?.addEventListener('abort', abort);
     this.#reads.add(read);

@@ -72,8 +72,8 @@ export const REPARTITIONED_TOPICS = Object.keys(ON_REPARTITION) as readonly Repa
 export const MERGE_TOPICS = REPARTITIONED_TOPICS.filter((id) => ON_REPARTITION[id] === 'same');
 
 /**
- * A new log gives those at most this many partitions. Each partition of `deduped` writes to each of `partials` whenever
- * a rule group is evaluated, so 64 of both would take 4,096 records for one evaluation.
+ * Tandem creates `partials` and `rollups` with at most this many partitions. For each evaluation of a rule group,
+ * rollup writes a record from every partition of `deduped` to every one of `partials`. 64 of both would make 4,096.
  */
 export const MAX_MERGE_PARTITIONS = 8;
 

@@ -1,4 +1,5 @@
-// No rule is evaluated while ingestion is paused, so a store's backlog is awaited before the pause and not in it.
+// Rollup evaluates no rules while ingestion is paused. `topics grow` and `renew` therefore let forward deliver the
+// stores' backlog first, and pause only then.
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { endOffsets } from '@tandem/admin/read-topic';
@@ -17,7 +18,7 @@ interface Backlog {
   readonly records: number;
 }
 
-/** Pauses ingestion once the stores have caught up as far as they can without a pause. */
+/** Waits until forward's backlog is gone or no longer shrinks, and then seals `samples`, so that senders get 503. */
 export async function pauseIngestion(options: LayoutOptions): Promise<void> {
   await waitForStores(options);
   await retryWhileUnavailable(options.signal, () => sealSamples(options, true));

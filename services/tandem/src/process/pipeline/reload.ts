@@ -75,7 +75,7 @@ interface ReloadTargets {
   readonly onReloaded?: (config: TandemConfig) => void;
   /** Called when `stream.encoding` has changed. */
   readonly onEncoding?: () => Promise<void>;
-  /** Returns the partitions of the log's stored layout. Following them after `topics grow` needs no restart. */
+  /** Returns the log's stored partition count. A user can set `stream.partitions` to that without a restart. */
   readonly partitions?: () => number | undefined;
   readonly onTargets?: OnTargets | undefined;
   /** Undefined if this process does not run rollup. */
