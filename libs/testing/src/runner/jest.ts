@@ -42,6 +42,7 @@ export async function runJest(files: readonly string[], options: JestOptions): P
   if (files.length === 0) return [];
   const folder = tempDir('jest');
   const report = join(folder.path, 'report.json');
+  const cpuTimes = join(folder.path, 'cpu-times.jsonl');
   const command: Command = [
     process.execPath,
     ...SHORT_RUN_FLAGS,
@@ -55,12 +56,24 @@ export async function runJest(files: readonly string[], options: JestOptions): P
     `--outputFile=${report}`,
     ...options.flags,
   ];
-  const env = { ...options.env, ...withoutExtraCertificates() };
+  const env = { ...options.env, ...withoutExtraCertificates(), JEST_CPU_TIMES: cpuTimes };
   const { ok } = await run(options.wrap?.(command) ?? command, env);
   const text = await readFile(report, 'utf8').catch(() => undefined);
+  const cpuMsByPath = await readCpuTimes(cpuTimes);
   await folder.remove();
   if (text === undefined) return files.map((name) => failure(name, 'Jest did not start, or ended without a report'));
-  return resultsOf(files, (JSON.parse(text) as { testResults: ReportedFile[] }).testResults, ok);
+  const { testResults } = JSON.parse(text) as { testResults: ReportedFile[] };
+  return resultsOf(files, testResults, ok).map((result) => ({
+    ...result,
+    cpuMs: cpuMsByPath.get(join(ROOT, result.name)),
+  }));
+}
+
+/** `tools/test/jest-environment.js` adds a line to this file for each test file. */
+async function readCpuTimes(file: string): Promise<Map<string, number>> {
+  const text = await readFile(file, 'utf8').catch(() => '');
+  const lines = text.split('\n').filter((line) => line !== '');
+  return new Map(lines.map((line) => JSON.parse(line) as [path: string, cpuMs: number]));
 }
 
 /** A file that broke outside its tests, or that Jest left out, counts as a failure, so that it cannot hide. */
@@ -78,28 +91,6 @@ export function resultsOf(files: readonly string[], reported: readonly ReportedF
   });
   const isExplained = ok || results.some(({ failed }) => failed.length > 0);
   return isExplained ? results : [...results, failure('jest', 'it ended with an error')];
-}
-
-/** The end of a test file's name decides its lane. */
-const SUFFIXES = {
-  unit: '.test.ts',
-  integration: '.itest.ts',
-  e2e: '.e2e.ts',
-  chaos: '.chaos.ts',
-  containers: '.containers.ts',
-  release: '.release.ts',
-} as const;
-
-export type Lane = keyof typeof SUFFIXES;
-
-export const LANES = Object.keys(SUFFIXES) as readonly Lane[];
-
-/** `npm test -- services/dedup` runs the matching files of these lanes. Without a pattern it runs only `unit`. */
-export const USUAL_LANES: readonly Lane[] = ['unit', 'integration', 'e2e'];
-
-/** Keeps the files of some lanes. */
-export function inLanes(files: readonly string[], lanes: readonly Lane[]): string[] {
-  return files.filter((file) => lanes.some((lane) => file.endsWith(SUFFIXES[lane])));
 }
 
 /** Lists the test files whose paths match one of the patterns, or all of them. Paths are relative to the root. */

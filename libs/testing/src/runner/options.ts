@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 
-import { inLanes, type Lane, LANES, USUAL_LANES } from './jest.ts';
+import { inLanes, type Lane, LANES, USUAL_LANES } from './lanes.ts';
 
 export const USAGE = `usage: npm test -- [options] [patterns of paths] [-- flags of Jest]
 

@@ -67,7 +67,7 @@ function seededSteps(seed: number): ReleaseCheck[] {
     { title: 'Random input beside the peers', command: `${test} $(git grep -lE '${SEEDED}' -- '*.itest.ts')` },
     {
       title: 'Random rules and OTLP',
-      command: `${test} slo.release.ts rule-order.chaos.ts otlp/prometheus.release.ts`,
+      command: `${test} slo.release.ts rule-order.chaos.ts differential.chaos.ts otlp/prometheus.release.ts`,
     },
   ];
 }

@@ -1,7 +1,11 @@
+import { laneOfFile } from './lanes.ts';
+
 /** The outcome of a test file or of a static check. */
 export interface Result {
   readonly name: string;
   readonly durationMs: number;
+  /** A test file's CPU time, with the processes that it started. Shared servers and containers do not count. */
+  readonly cpuMs?: number | undefined;
   /** The number of tests that passed. */
   readonly passed: number;
   /** The names of the tests that failed, and of those that were skipped. */
@@ -21,9 +25,8 @@ export function hasFailed(results: readonly Result[]): boolean {
 }
 
 /**
- * Gives each failed test file a second run, one at a time, and returns the results that count.
- *
- * @param runAgain returns nothing for what is no test file
+ * Gives each failed file of real processes a second run, one at a time, because its neighbours may have starved it. A
+ * unit file has its own clock, so its first result stands. Returns the results that count.
  */
 export async function withSecondRuns(
   results: readonly Result[],
@@ -31,38 +34,11 @@ export async function withSecondRuns(
 ): Promise<Result[]> {
   const settled: Result[] = [];
   for (const first of results) {
-    const second = hasFailed([first]) ? await runAgain(first.name) : [];
+    const lane = laneOfFile(first.name);
+    const mayRunAgain = lane !== undefined && lane !== 'unit';
+    const second = mayRunAgain && hasFailed([first]) ? await runAgain(first.name) : [];
     if (second.length === 0) settled.push(first);
     else settled.push(...(hasFailed(second) ? second : second.map((result) => ({ ...result, flaky: first.failed }))));
   }
   return settled;
-}
-
-/** Counts the skipped tests by the reason that `requires` has put into their names. */
-function skippedLines(names: readonly string[]): string[] {
-  const reasons = names.map((name) => /\(skipped, (missing [^:]+):/.exec(name)?.[1] ?? name);
-  return [...new Set(reasons)].map(
-    (reason) => `${reasons.filter((each) => each === reason).length} skipped: ${reason}`,
-  );
-}
-
-/** Lists the slowest results, what was skipped, flaky or failed, and ends with the line that CI reads. */
-export function summary(results: readonly Result[], slowest: number): string {
-  const rows = results
-    .toSorted((a, b) => b.durationMs - a.durationMs)
-    .slice(0, slowest)
-    .map(({ name, durationMs }) => `${(durationMs / 1000).toFixed(1).padStart(7)}  ${name}`);
-  const failed = results.flatMap((result) => result.failed.map((test) => `failed in ${result.name}: ${test}`));
-  const flaky = results.flatMap((result) => (result.flaky ?? []).map((test) => `flaky in ${result.name}: ${test}`));
-  const skipped = results.flatMap((result) => result.skipped);
-  const passed = results.reduce((sum, result) => sum + result.passed, 0);
-  return [
-    `seconds  the slowest ${rows.length} of ${results.length}`,
-    ...rows,
-    '',
-    ...skippedLines(skipped),
-    ...flaky,
-    ...failed,
-    `${passed} passed, ${failed.length} failed, ${skipped.length} skipped`,
-  ].join('\n');
 }
