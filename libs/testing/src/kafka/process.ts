@@ -5,6 +5,7 @@ import { freePorts } from '../launch/ports.ts';
 import { type Exit, launch, type LaunchedProcess, type LaunchOptions, runToEnd } from '../launch/process.ts';
 import { tempDir, type TempDir } from '../launch/temp-dir.ts';
 import { kafkaArtifacts, type KafkaArtifacts, type KafkaVersion } from './artifacts.ts';
+import { archiveClasses, archiveFlags, listingFlags } from './class-archive.ts';
 import { type KafkaSecurity, type PreparedListener, prepareListeners, type SecuredListener } from './security.ts';
 
 export interface KafkaOptions {
@@ -140,13 +141,18 @@ export async function startKafka(options: KafkaOptions = {}): Promise<KafkaProce
   else await cp(options.dataFrom, layout.dataPath, { recursive: true });
   const broker = await launch({
     name: `kafka-${artifacts.version}`,
-    ...java(artifacts, ['kafka.Kafka', configuration], options.jvm),
+    ...java(
+      artifacts,
+      ['kafka.Kafka', configuration],
+      [...(options.jvm ?? JVM), ...listingFlags(artifacts, folder.path)],
+    ),
     runWith: options.runWith,
     cwd: folder.path,
     env: { ...options.env },
     ready: ({ output }) => output.sinceMark.includes('Kafka Server started'),
     readyTimeoutMs: 240_000,
   });
+  await archiveClasses(artifacts, folder.path);
   const described = {
     version: artifacts.version,
     brokers: [`127.0.0.1:${layout.clientPort}`],
@@ -182,11 +188,14 @@ export async function runKafkaClass(name: string, args: readonly string[]): Prom
 }
 
 function java(
-  { java: command, lib }: KafkaArtifacts,
+  artifacts: KafkaArtifacts,
   args: readonly string[],
   jvm: readonly string[] = JVM,
 ): { command: string; args: string[] } {
-  return { command, args: [...jvm, '-cp', join(lib, '*'), ...args] };
+  return {
+    command: artifacts.java,
+    args: [...jvm, ...archiveFlags(artifacts), '-cp', join(artifacts.lib, '*'), ...args],
+  };
 }
 
 interface BrokerLayout {
