@@ -171,6 +171,7 @@ export class ChaosRun {
       `audited ${contents.samples.length} records of samples, ${contents.deduped.length} of deduped, ${elections.length} elections, ${evaluations} evaluations, ${repeats} repeats of at most ${repeatedRequests} requests`,
     );
     process.stderr.write(`${this.describe()}\n`);
+    findings.excuses.print('the audit of the log');
     const encodings = new Set(contents.deduped.map(({ headers }) => headers.encoding ?? 'snappy'));
     return { findings: findings.lines, encodings, elections, evaluations, repeatedRequests };
   }

@@ -162,6 +162,7 @@ async function audit(backend: Backend, { failoverTimeoutMs }: Script): Promise<F
     const contents = await readContents(log, backend.prefix);
     const findings = new Findings();
     auditDeduped(contents, failoverTimeoutMs, findings);
+    findings.excuses.print('the audit of fills');
     const elections = contents.elections.map(({ value }) => value);
     const fills = contents.deduped.filter(({ headers: { epoch, pair } }) =>
       elections.some((election) => election.epoch === epoch && election.replica !== pair?.replica),

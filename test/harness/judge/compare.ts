@@ -1,4 +1,5 @@
 import type { Sample, Samples } from '../data/samples.ts';
+import { judgeSeams, type SeamBounds } from './seams.ts';
 
 /** The widest step allowed at a 1 s scrape interval: one and a half intervals plus jitter. */
 export const SPACING_MS = 1500 + 150;
@@ -39,24 +40,10 @@ export function compare(
   };
 }
 
-interface SeamBounds {
-  /** The widest allowed step within a series. */
-  readonly spacingMs: number;
-  readonly replicas: readonly Samples[];
-}
-
-/**
- * Lists gaps and counter resets that no replica's own copy has. Gaps are ignored in series that a replica has only
- * part of the time.
- */
-export function seamFaults(copy: Samples, { spacingMs, replicas }: SeamBounds): readonly string[] {
-  const faults: string[] = [];
-  for (const [series, list] of copy) {
-    const originals = replicas.map((replica) => replica.get(series) ?? []);
-    const steady = originals.every((own) => own.length > 1 && widestMs(own) <= spacingMs);
-    if (steady && widestMs(list) > spacingMs) faults.push(`${series}: a hole of ${widestMs(list)} ms`);
-    if (isCounter(series) && falls(list) && !originals.some(falls)) faults.push(`${series}: falls`);
-  }
+/** Lists the first faults that {@link judgeSeams} finds, and prints its excuses if it has any. */
+export function seamFaults(copy: Samples, bounds: SeamBounds): readonly string[] {
+  const { faults, excuses } = judgeSeams(copy, bounds);
+  if (excuses.lines.length > 0) excuses.print('the seams');
   return few(faults);
 }
 
@@ -64,14 +51,6 @@ export function widestMs(list: readonly Sample[]): number {
   return list
     .slice(1)
     .reduce((widest, { timestampMs }, i) => Math.max(widest, timestampMs - (list[i]?.timestampMs ?? 0)), 0);
-}
-
-function isCounter(series: string): boolean {
-  return /"__name__":"\w+_(total|count|sum|bucket)"/.test(series);
-}
-
-function falls(list: readonly Sample[]): boolean {
-  return list.some(({ value }, i) => value < (list[i - 1]?.value ?? -Infinity));
 }
 
 function byKey(samples: Samples): Map<string, number[]> {

@@ -1,19 +1,25 @@
+import { Excuses } from './excuses.ts';
+
 const MAX_EXAMPLES = 5;
 
 /**
  * Collects a judge's violations by kind. It keeps only a few examples, because a whole scrape would bury the cause.
  */
 export class Findings {
+  readonly excuses = new Excuses();
   readonly #byKind = new Map<string, { count: number; readonly examples: string[] }>();
   readonly #excused: readonly string[];
 
-  /** @param excused the kinds that do not count */
+  /** @param excused the kinds that are only counted as excuses */
   constructor(excused: readonly string[] = []) {
     this.#excused = excused;
   }
 
   add(kind: string, example: string): void {
-    if (this.#excused.includes(kind)) return;
+    if (this.#excused.includes(kind)) {
+      this.excuses.add(kind);
+      return;
+    }
     const found = this.#byKind.get(kind) ?? { count: 0, examples: [] };
     this.#byKind.set(kind, found);
     found.count++;

@@ -69,6 +69,15 @@ interface Traced extends Delivered {
   readonly sources: readonly number[];
 }
 
+/** A sample that a replica sent and the output lacks. */
+interface Unused extends Delivered {
+  /** Why it is not promised, as the end of a sentence about it. */
+  readonly excuse: string | undefined;
+}
+
+const WOULD_FALL = 'would make a counter fall';
+const LACKED_BY_SCRAPE = 'is not in the scrape that came out';
+
 class SeriesJudge {
   readonly #given: SeriesCase;
   readonly #findings: Findings;
@@ -104,7 +113,10 @@ class SeriesJudge {
   #judgeGap(a: Traced, b: Traced): void {
     if (b.timestampMs - a.timestampMs <= this.#widestMs) return;
     const untilMs = b.timestampMs - this.#intervalMs / 2;
-    const filler = this.#inTimeAfter(a, b).find((sample) => sample.timestampMs <= untilMs && this.#fits(sample, b));
+    const fillers = this.#unusedAfter(a, b, untilMs).map((one) =>
+      this.#fits(one, b) ? one : { ...one, excuse: WOULD_FALL },
+    );
+    const filler = this.#firstPromised(fillers, 'a gap whose filler');
     if (filler !== undefined) this.#add('a gap that a replica could fill', a, filler, b);
   }
 
@@ -116,7 +128,7 @@ class SeriesJudge {
       return;
     }
     const untilMs = last.timestampMs + 1.5 * this.#intervalMs;
-    const next = this.#inTimeAfter(last, marker).find(({ timestampMs }) => timestampMs <= untilMs);
+    const next = this.#firstPromised(this.#unusedAfter(last, marker, untilMs), 'an end whose next sample');
     if (next !== undefined) this.#add('a series ends while a replica has it', last, marker, next);
     const isNear = ({ timestampMs }: Sample): boolean => Math.abs(timestampMs - last.timestampMs) < this.#intervalMs;
     const holders = this.#real.filter((own) => own.some(isNear));
@@ -138,35 +150,59 @@ class SeriesJudge {
     const startsMs = this.#real.map((own) => own[0]?.timestampMs ?? Infinity);
     const fromMs = Math.min(Math.max(...startsMs), Math.min(...startsMs) + DISCOVERY_MS);
     const untilMs = (first?.timestampMs ?? Infinity) - this.#widestMs;
-    const missed = this.#due(this.#real.flat()).find(
-      (sample) => sample.timestampMs >= fromMs && sample.timestampMs < untilMs && this.#isOwed(sample),
-    );
+    const earlier = this.#due(this.#real.flat())
+      .filter(({ timestampMs }) => timestampMs < untilMs)
+      .map((sample): Unused => {
+        if (sample.timestampMs < fromMs) return { ...sample, excuse: 'came before all replicas had the series' };
+        return { ...sample, excuse: this.#isOwed(sample) ? undefined : LACKED_BY_SCRAPE };
+      });
+    const missed = this.#firstPromised(earlier, 'a late beginning whose first sample');
     if (missed !== undefined) this.#add(first === undefined ? 'a series is missing' : 'a series begins late', missed);
   }
 
   #judgeEnd(last: Sample | undefined): void {
     if (last === undefined) return;
-    const isLeft = (sample: Sample): boolean =>
-      sample.timestampMs - last.timestampMs > this.#widestMs && this.#fits(last, sample);
-    const left = this.#due(this.#real.flatMap((own) => own.slice(2))).find((one) => isLeft(one) && this.#isOwed(one));
+    const later = this.#due(this.#real.flatMap((own) => own.slice(2)))
+      .filter(({ timestampMs }) => timestampMs - last.timestampMs > this.#widestMs)
+      .map((sample) => ({ ...sample, excuse: this.#misfitOf(last, sample) }));
+    const left = this.#firstPromised(later, 'an end whose next sample');
     if (left !== undefined) this.#add('a series stops while a replica delivers it', last, left);
     const newest = this.#given.replicas.flatMap((sent) => sent.slice(-1));
     const haveEnded = this.#due(newest).filter(isMarker).length === newest.length;
     if (haveEnded && this.#output.at(-1) === last) this.#add('a series that all replicas ended goes on', last);
   }
 
-  /** Returns the samples that could follow `last` and came in time. The promise begins at a replica's third sample. */
-  #inTimeAfter(last: Traced, next: Traced): readonly Delivered[] {
-    if (this.#looksRemovedAfter(last)) return [];
+  /** Returns the first sample without an excuse. If all have one, it counts that of the first. */
+  #firstPromised(samples: readonly Unused[], what: string): Unused | undefined {
+    const promised = samples.find(({ excuse }) => excuse === undefined);
+    const excuse = samples[0]?.excuse;
+    if (promised === undefined && excuse !== undefined) this.#findings.excuses.add(`${what} ${excuse}`);
+    return promised;
+  }
+
+  /** Returns the samples up to a time that could follow `last`. The promise begins at a replica's third sample. */
+  #unusedAfter(last: Traced, next: Traced, untilMs: number): readonly Unused[] {
+    const fromMs = last.timestampMs + this.#intervalMs / 2;
     return this.#given.replicas.flatMap((sent, replica) => {
       const wasSending = sent.some(({ arrivedAtMs }) => Math.abs(arrivedAtMs - last.arrivedAtMs) <= this.#widestMs);
       const deadlineMs = next.arrivedAtMs + IN_TIME_MS[wasSending ? 'sending' : 'silent'];
-      return (this.#real[replica] ?? [])
-        .slice(2)
-        .filter(({ timestampMs }) => timestampMs >= last.timestampMs + this.#intervalMs / 2)
-        .filter((sample) => !this.#followsCommonFailure(sample, sent, last))
-        .filter((sample) => this.#isOwed(sample) && sample.arrivedAtMs <= deadlineMs && this.#fits(last, sample));
+      const excuseOf = (sample: Delivered, position: number): string | undefined => {
+        if (position < 2) return "is one of a replica's first two";
+        if (this.#looksRemovedAfter(last)) return 'is of a target that looks removed';
+        if (this.#followsCommonFailure(sample, sent, last)) return 'follows a failure of both replicas';
+        return sample.arrivedAtMs > deadlineMs ? 'came too late' : this.#misfitOf(last, sample);
+      };
+      return (this.#real[replica] ?? []).flatMap((sample, position) =>
+        sample.timestampMs >= fromMs && sample.timestampMs <= untilMs
+          ? { ...sample, excuse: excuseOf(sample, position) }
+          : [],
+      );
     });
+  }
+
+  #misfitOf(last: Sample, sample: Sample): string | undefined {
+    if (!this.#fits(last, sample)) return WOULD_FALL;
+    return this.#isOwed(sample) ? undefined : LACKED_BY_SCRAPE;
   }
 
   /** Without an `up`, a marker that is over an interval late cannot be told from that of a removed target. */

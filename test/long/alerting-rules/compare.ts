@@ -7,25 +7,15 @@ import type { RecordingRule } from '@tandem/rules/planning';
 import { Random, runPromtoolOn, tempDir, testSeed } from '@tandem/testing';
 
 import { type Trial, tryRule } from './trial.ts';
+import { verdictOf } from './verdict.ts';
 
 const RULES_PER_RUN = 100;
-const SIDES = /exp:(.*), \n\s+got:(.*)/su;
-const NUMBER = /\d+\.?\d*(?:e[-+]?\d+)?/gu;
-/** The precision that the manual states for results. */
-const TOLERANCE = 1e-12;
 
 interface FoundRule {
   /** `file:line name`. */
   readonly place: string;
   readonly rule: RecordingRule;
 }
-
-type Verdict =
-  | 'equal'
-  | 'where Prometheus prints a memory address'
-  | 'equal but for rounding in a text'
-  | 'failing in both'
-  | 'different';
 
 /**
  * Evaluates each distinct alerting rule in a folder over random series, and lets `promtool test rules` judge the
@@ -119,24 +109,5 @@ function complaintsIn(xml: string): readonly string[] {
     text.replaceAll(/&(#?)(\w+);/gu, (_, hash: string, code: string) =>
       hash === '' ? (named.get(code) ?? '') : String.fromCodePoint(Number(code.replace('x', '0x'))),
     ),
-  );
-}
-
-function verdictOf({ hasFailed }: Trial, complaints: readonly string[]): Verdict {
-  if (hasFailed) return complaints.some((text) => /^\s*rule: .* err: /su.test(text)) ? 'failing in both' : 'different';
-  if (complaints.length === 0) return 'equal';
-  // A template that prints a query's result whole gets the addresses of its samples from Go.
-  if (complaints.every((text) => /got:.*\[0x[\da-f]{8,}/su.test(text)))
-    return 'where Prometheus prints a memory address';
-  return complaints.every(isRounding) ? 'equal but for rounding in a text' : 'different';
-}
-
-/** A template that prints all digits of a value shows the order in which it was summed. */
-function isRounding(complaint: string): boolean {
-  const [, expected = '', got] = SIDES.exec(complaint) ?? [];
-  if (got === undefined || expected.replaceAll(NUMBER, '0') !== got.replaceAll(NUMBER, '0')) return false;
-  const theirs = got.match(NUMBER) ?? [];
-  return (expected.match(NUMBER) ?? []).every(
-    (ours, at) => ours === theirs[at] || Math.abs(Number(ours) - Number(theirs[at])) <= TOLERANCE * Number(ours),
   );
 }

@@ -61,6 +61,7 @@ export async function outcomeOf(stage: Stage, seen: PairRun): Promise<Outcome> {
     offsetMs: plan.offsetMs,
     wasServed,
   });
+  findings.excuses.print(plan.id);
   const others = await othersOf(seen, replicas);
   return {
     id: plan.id,
@@ -73,7 +74,7 @@ export async function outcomeOf(stage: Stage, seen: PairRun): Promise<Outcome> {
     seconds: Math.round((toMs - fromMs) / 1000),
     epoch,
     requests: recording.requests.length,
-    findings,
+    findings: findings.lines,
     copies: [{ name: 'Tandem', copy, isQueried: false }, ...others].map(({ name, copy: of, isQueried }) => {
       const figures = figuresOf(of, measure);
       return { name, ...figures, stored: isQueried ? storedOf(replicas, measure) : figures.samples };

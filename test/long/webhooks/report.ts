@@ -2,8 +2,9 @@ import { acquireBinary, acquireKafka, describeMachine, machineText, programVersi
 
 import { table, violations } from '../../harness/report/markdown.ts';
 import type { Report } from '../../harness/report/report.ts';
+import type { AlertsOutcome } from './outcome.ts';
 import { type AlertsPlan, GROUP_INTERVAL_MS, PLANS } from './plan.ts';
-import { type AlertsOutcome, runAlerts } from './run.ts';
+import { runAlerts } from './run.ts';
 
 /** Runs all plans concurrently. */
 export async function runWebhookPlans(report: (message: string) => void): Promise<readonly AlertsOutcome[]> {

@@ -91,7 +91,17 @@ function auditHealthy(name: string, { sent, output }: Flow, elected: string, fin
   const own = realOf(all);
   const intervalMs = intervalOf([all]) ?? Infinity;
   const isWhole = !all.some(isMarker) && neighbours(own).every(([a, b]) => b.timestampMs - a.timestampMs <= intervalMs);
-  if (!isWhole || own.some(({ timestampMs, arrivedAtMs }) => arrivedAtMs - timestampMs > PUNCTUAL_MS)) return;
+  if (!isWhole) {
+    findings.excuses.add('a series that is held only to the promise, because its elected replica has holes');
+    return;
+  }
+  const isLate = own.some(({ timestampMs, arrivedAtMs }) => arrivedAtMs - timestampMs > PUNCTUAL_MS);
+  const ownTexts = new Set(own.map(textOf));
+  // Lateness lets a standby stand in. Where none has, every sample is still owed.
+  if (isLate && output.some((sample) => !ownTexts.has(textOf(sample)))) {
+    findings.excuses.add('a series that is held only to the promise, because a standby stood in for a late replica');
+    return;
+  }
   const fromMs = own[0]?.timestampMs ?? Infinity;
   const toMs = own.at(-1)?.timestampMs ?? -Infinity;
   const during = output.filter(({ timestampMs }) => timestampMs >= fromMs && timestampMs <= toMs);

@@ -9,6 +9,8 @@ import type { LogContents } from './contents.ts';
 export const EVALUATION_INTERVAL_MS = 1000;
 /** A partition's new owner must rebuild this whole window. */
 const WINDOW_MS = 30_000;
+/** A watermark may wait two minutes for a silent cluster or a hole, and trails the samples by its delay. */
+const MOST_BEHIND_MS = 150_000;
 
 /** The inputs are integers, so the order of additions does not matter. */
 const RULES = {
@@ -39,7 +41,10 @@ export function auditRollups(
   findings: Findings,
 ): number {
   const fromMs = firstOfAll(rollups);
-  const expected = [...expectedRollups(source)].filter(([timeMs]) => timeMs >= fromMs);
+  const all = [...expectedRollups(source)];
+  const expected = all.filter(([timeMs]) => timeMs >= fromMs);
+  findings.excuses.add('an evaluation before the first that all partitions have', all.length - expected.length);
+  auditEnd(source.deduped, all.at(-1)?.[0] ?? -Infinity, findings);
   const recorded = recordedFrom(rollups, fromMs);
   for (const [timeMs, values] of expected) {
     for (const [series, value] of values) {
@@ -50,6 +55,16 @@ export function auditRollups(
   }
   for (const key of recorded.keys()) findings.add('unexpected evaluation in rollups', key);
   return expected.length;
+}
+
+/** Tandem's own watermarks say which evaluations are due, so they must keep up with the samples. */
+function auditEnd(deduped: LogContents['deduped'], lastMs: number, findings: Findings): void {
+  const newestMs = deduped
+    .flatMap(({ samples }) => samples)
+    .reduce((most, { timestampMs }) => Math.max(most, timestampMs), 0);
+  const behindMs = newestMs - lastMs;
+  if (behindMs > MOST_BEHIND_MS) findings.add('evaluations stop while samples go on', `${behindMs} ms before the end`);
+  else findings.excuses.add('an evaluation after the last watermark', Math.floor(behindMs / EVALUATION_INTERVAL_MS));
 }
 
 function auditValues(key: string, value: number, got: readonly number[], findings: Findings): void {

@@ -27,11 +27,11 @@ export interface StoreCase {
  * - Every sample was sent by a replica, and each run of one replica's samples is complete.
  * - Every stale marker was sent by a replica. The target is always up, but a scrape may time out.
  */
-export function judgeStore(given: StoreCase): readonly string[] {
+export function judgeStore(given: StoreCase): Findings {
   const { fromMs, toMs } = given.measure;
   const findings = new Findings();
   const replicas = given.replicas.map((copy) => clip(copy, fromMs, toMs));
-  const keys = new Set(replicas.flatMap((copy) => [...copy.keys()]));
+  const keys = new Set([...replicas, given.stored].flatMap((copy) => [...copy.keys()]));
   const stored = clip(given.stored, fromMs, toMs);
   for (const key of keys) {
     const own = replicas.map((copy) => copy.get(key) ?? []);
@@ -42,7 +42,7 @@ export function judgeStore(given: StoreCase): readonly string[] {
     for (const timestamp of timestamps)
       if (sent?.has(timestamp) !== true) findings.add('a stale marker', `${nameOf(key)} at ${timestamp}`);
   }
-  return findings.lines;
+  return findings;
 }
 
 interface OneSeries {
@@ -89,7 +89,8 @@ function judgePair(
   if (owner >= 0 && !areNext && distanceMs > 0) findings.add('a scrape of the replica itself is missing', where);
   if (distanceMs === 0) findings.add('a sample stored twice', where);
   else if (!areNext && isTwice(distanceMs, given.measure)) findings.add('two samples within half an interval', where);
-  if (isHole(before.timestampMs, after.timestampMs, series)) findings.add('a hole', `${where} (${distanceMs} ms)`);
+  if (isHole(before.timestampMs, after.timestampMs, series, findings))
+    findings.add('a hole', `${where} (${distanceMs} ms)`);
 }
 
 function judgeEnds({ given, key, points, replicas }: OneSeries, findings: Findings): void {
@@ -97,19 +98,24 @@ function judgeEnds({ given, key, points, replicas }: OneSeries, findings: Findin
   const series = { given, key, points, replicas };
   const first = points[0]?.timestampMs ?? toMs;
   const last = points.at(-1)?.timestampMs ?? fromMs;
-  if (isHole(fromMs, first, series)) findings.add('nothing at the beginning', `${nameOf(key)} to ${first}`);
-  if (isHole(last, toMs, series)) findings.add('nothing at the end', `${nameOf(key)} from ${last}`);
+  if (isHole(fromMs, first, series, findings)) findings.add('nothing at the beginning', `${nameOf(key)} to ${first}`);
+  if (isHole(last, toMs, series, findings)) findings.add('nothing at the end', `${nameOf(key)} from ${last}`);
 }
 
 /** A step is a hole if it is too wide and a replica had a sample at least half an interval from both ends. */
-function isHole(fromMs: number, toMs: number, { given, replicas }: OneSeries): boolean {
+function isHole(fromMs: number, toMs: number, { given, replicas }: OneSeries, { excuses }: Findings): boolean {
   const { intervalMs, toleranceMs } = given.measure;
   if (toMs - fromMs <= 1.5 * intervalMs + toleranceMs) return false;
   const seamMs = given.offsetMs === 0 ? fromMs : (tornScrapeAfter(fromMs, given, replicas) ?? fromMs);
-  if (toMs - seamMs <= intervalMs + Math.abs(given.offsetMs) + toleranceMs) return false;
+  if (toMs - seamMs <= intervalMs + Math.abs(given.offsetMs) + toleranceMs) {
+    excuses.add("a hole within the offset of the replicas' clocks");
+    return false;
+  }
   const least = fromMs + intervalMs / 2;
   const most = toMs - intervalMs / 2;
-  return replicas.some((own) => own.some(({ timestampMs }) => timestampMs >= least && timestampMs <= most));
+  const isFillable = replicas.some((own) => own.some(({ timestampMs }) => timestampMs >= least && timestampMs <= most));
+  if (!isFillable) excuses.add('a hole that every replica has');
+  return isFillable;
 }
 
 /**

@@ -96,4 +96,30 @@ describe('the judge of answers', () => {
     const standard = { windowMs: 60_000 };
     expect(worse(during(20, 20, { a: 44, b: 24 }), () => RIGHT, standard)).toEqual(['20 b has another value']);
   });
+
+  test('finds a steady error of 5 % amid noise, but neither the noise nor an error that the plain way shares', () => {
+    const standard = { windowMs: 20_000 };
+    const noisy =
+      (mean: number): Store =>
+      (second) => ({ ...RIGHT, a: mean + ([0, 4, -4][second % 10] ?? 0) });
+    expect(worse(noisy(50.4), () => RIGHT, standard)).toEqual(['0 a is steadily off']);
+    expect(worse(noisy(48), () => RIGHT, standard)).toEqual([]);
+    expect(worse(noisy(50.4), noisy(50.4), standard)).toEqual([]);
+  });
+
+  test('misses a rate however wide the slack is', () => {
+    const standard = { windowMs: 20_000, slackMs: (): number => 15_000 };
+    expect(worse(during(20, 20, { a: 48 }), () => RIGHT, standard)).toEqual(['20 b lacks a series']);
+  });
+
+  test('misses a series that the plain way has all along, even with a wrong value', () => {
+    expect(worse(during(14, 26, { b: 48 }), () => ({ a: 96, b: 48 }))).toEqual(['20 a lacks a series']);
+  });
+
+  test('counts the answers that it excuses', () => {
+    const answers = answersOf(during(10, 12, { a: 48 }), during(10, 10, { a: 48 }));
+    expect(compareAnswers(answers, STANDARD).excuses.lines).toEqual([
+      '3 × an answer that lacks a series while the plain way is wrong too',
+    ]);
+  });
 });

@@ -82,4 +82,27 @@ describe('the audit of rollups', () => {
     expect(findingsOf([...FIRST, ...evaluation(2000, 20, 1)])).toEqual(['2', 'evaluation with a wrong value']);
     expect(findingsOf([...FIRST, ...evaluation(2000, 30, 2)])).toEqual(['2', 'evaluation with a wrong value']);
   });
+
+  test('finds sums that are always 5 % off, and a run without results', () => {
+    const high = [...evaluation(1000, 10.5, 1), ...evaluation(2000, 21, 2)];
+    expect(findingsOf(high)).toEqual(['2', 'evaluation with a wrong value']);
+    expect(findingsOf([])).toEqual(['2', 'evaluation missing in rollups']);
+  });
+
+  test('counts the evaluations that it leaves out at either end', () => {
+    const findings = new Findings();
+    const deduped = [...DEDUPED, record(1, 5, [['-/t', 5000, 30]])];
+    auditRollups({ deduped, watermarks: WATERMARKS, rollups: SECOND }, findings);
+    expect(findings.excuses.lines).toEqual([
+      '1 × an evaluation before the first that all partitions have',
+      '3 × an evaluation after the last watermark',
+    ]);
+  });
+
+  test('finds results that stop because the watermarks do', () => {
+    const findings = new Findings();
+    const deduped = [...DEDUPED, record(1, 5, [['-/t', 160_000, 30]])];
+    auditRollups({ deduped, watermarks: WATERMARKS, rollups: [...FIRST, ...SECOND] }, findings);
+    expect(findings.lines).toEqual([expect.stringContaining('evaluations stop while samples go on')]);
+  });
 });

@@ -140,6 +140,21 @@ describe('the audit of deduped', () => {
     expect(auditOf(copyOf(ofA.with(2, ofB)), log)).toEqual(['not the samples of a healthy elected replica']);
   });
 
+  test.each([0, 20_000])('finds a lost scrape of a replica whose samples reach the log after %d ms', (delayMs) => {
+    const samples = [1000, 2000, 3000, 4000, 5000].map((timestampMs, at) => ({
+      ...sent(at, 'a', timestampMs),
+      appendedMs: timestampMs + delayMs,
+    }));
+    const log = { samples, elections: ELECTIONS.slice(0, 1) };
+    expect(auditOf(copyOf(samples), log)).toEqual([]);
+    for (const lost of samples.keys()) expect(auditOf(copyOf(samples.toSpliced(lost, 1)), log)).not.toEqual([]);
+  });
+
+  test('finds a series that comes out again under another name', () => {
+    const again = { ...B3, samples: [{ ...sample('b', 5010), series: 'c0/again' }] };
+    expect(auditOf([...DEDUPED, forwarded(4, again, 2, 5010)])).toContain('a sample that no replica sent');
+  });
+
   test('expects each sample of a sender without HA labels once', () => {
     const alone = [1000, 2000, 2000].map((timestampMs, at) => ({
       ...sent(at, '', timestampMs),
@@ -213,5 +228,14 @@ describe('the audit of deliveries', () => {
   test('finds skipped and undelivered records', () => {
     expect(auditDeliveries([0, 2, 1]).kinds).toEqual(['delivered out of order']);
     expect(auditDeliveries([0, 1]).kinds).toEqual(['never delivered']);
+  });
+
+  test.each<[string, Partial<TracedSample>]>([
+    ['a doubled series', { series: 'c0/again' }],
+    ['a value that is 5 % off', { value: 1050 }],
+  ])('finds %s', (_, damage) => {
+    const findings = new Findings();
+    auditDelivery([...DEDUPED, { samples: [{ ...sample('', 1000), ...damage }] }], DEDUPED, findings);
+    expect(findings.lines).toEqual([expect.stringContaining('delivery differs from deduped')]);
   });
 });

@@ -156,4 +156,20 @@ describe('the judge of the promise', () => {
     const reset = scrapes(53, 123, { lag: 50 });
     expect(kindsOf([BEFORE, [...scrapes(3, 43), ...reset]], [...BEFORE, ...reset])).toEqual([]);
   });
+
+  test('finds a counter that rises 5 % too fast', () => {
+    const fast = B.map((sample) => ({ ...sample, value: 1.05 * sample.value }));
+    expect(kindsOf([A, B], fast)).toEqual(['a sample that no replica sent']);
+  });
+
+  test.each<[reason: string, standby: readonly Delivered[]]>([
+    ['came too late', [...scrapes(3, 43), ...scrapes(53, 123, { delay: 150 })]],
+    ['would make a counter fall', scrapes(3, 123, { lag: 50 })],
+    ["is one of a replica's first two", scrapes(63, 123)],
+  ])('counts a gap whose filler %s', (reason, standby) => {
+    const findings = new Findings();
+    judgePromise({ name: 's', isCounter: true, replicas: [A, standby], output: A }, findings);
+    expect(findings.lines).toEqual([]);
+    expect(findings.excuses.lines).toEqual([`1 × a gap whose filler ${reason}`]);
+  });
 });

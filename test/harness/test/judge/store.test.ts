@@ -35,7 +35,7 @@ const seam = (lastOfA: number, firstOfB: number): readonly Sample[] => [
 function findings(stored: readonly Sample[], change: Partial<StoreCase> = {}): readonly string[] {
   const nothing = { markers: new Map(), sentMarkers: new Map() };
   const given = { stored: only(stored), ...nothing, replicas: [only(A), only(B)], measure, offsetMs: 0 };
-  return judgeStore({ ...given, wasServed: () => true, ...change });
+  return judgeStore({ ...given, wasServed: () => true, ...change }).lines;
 }
 
 describe('the judge of the store', () => {
@@ -59,6 +59,7 @@ describe('the judge of the store', () => {
     ],
     ['an end that is missing', A.slice(0, 10), /^nothing at the end/],
     ['a beginning that is missing', A.slice(10), /^nothing at the beginning/],
+    ['a rate that is 5 % off', A.map((point) => ({ ...point, value: 1.05 * point.value })), /^a sample that no/],
     ['nothing at all', [], /^no sample at all/],
   ])('%s is found', (_what, stored, says) => {
     expect(findings(stored).join('\n')).toMatch(new RegExp(says.source, 'm'));
@@ -66,6 +67,11 @@ describe('the judge of the store', () => {
 
   test('a sample that is stored twice is found', () => {
     expect(findings(A.flatMap((point) => [point, point])).join()).toContain('a sample stored twice');
+  });
+
+  test('a series that is stored again under other labels is found', () => {
+    const stored = new Map([...only(A), ...only(B, JSON.stringify({ __name__: 'load_steady_total', from: 'b' }))]);
+    expect(findings([], { stored }).join()).toContain('a sample that no replica sent');
   });
 
   test('a stale marker is found unless a replica sent it', () => {

@@ -1,4 +1,5 @@
 import type { Sample } from '../../../harness/data/samples.ts';
+import { Excuses } from '../../../harness/judge/excuses.ts';
 import { Findings } from '../../../harness/judge/findings.ts';
 import {
   type Delivered,
@@ -52,13 +53,15 @@ async function outcomeOf(stage: MixedStage, failovers: Failovers): Promise<Mixed
   const sent = new Set(pairs.flatMap(({ recording }) => recording.series.map(({ key }) => key)));
   const findings = [...stored.keys()].filter((key) => !sent.has(key)).map((key) => `a series nobody sent: ${key}`);
   const jobs: JobFigures[] = [];
+  const excuses = new Excuses();
   for (const pair of pairs) {
     const { sender } = pair;
     if (failovers[sender] === null) findings.push(`${sender}: no failover while the elected replica was dead`);
-    const byJob = casesOf(pair, stored);
+    const byJob = casesOf(pair, stored, excuses);
     for (const [job, cases] of byJob) {
       const own = new Findings();
       for (const one of cases) judgePromise({ ...one, dueAtMs }, own);
+      excuses.addAll(own.excuses);
       findings.push(...own.lines.map((line) => `${sender}, ${job}: ${line}`));
     }
     for (const job of jobsOf(sender)) {
@@ -67,6 +70,7 @@ async function outcomeOf(stage: MixedStage, failovers: Failovers): Promise<Mixed
       jobs.push(figures);
     }
   }
+  excuses.print('the mixed run');
   return { id: 'mixed', measuredAt: new Date().toISOString(), failovers, findings, jobs };
 }
 
@@ -89,6 +93,7 @@ async function readStore({ store }: MixedStage): Promise<ReadonlyMap<string, rea
 function casesOf(
   { recording, sender }: MixedPair,
   stored: ReadonlyMap<string, readonly Sample[]>,
+  excuses: Excuses,
 ): ReadonlyMap<string, readonly SeriesCase[]> {
   const sent = recording.series.map(() => new Map<string, Delivered[]>(REPLICAS.map((replica) => [replica, []])));
   for (const { replica, arrivedAtMs, series, timestampsMs, values } of recording.requests) {
@@ -105,7 +110,10 @@ function casesOf(
   }
   for (const [number, { key, labels }] of recording.series.entries()) {
     // VictoriaMetrics drops such samples, which would look like gaps.
-    if (recording.hasNaN(number)) continue;
+    if (recording.hasNaN(number)) {
+      excuses.add('a series with the value NaN');
+      continue;
+    }
     const { __name__: metric = '', job = '' } = labels;
     const cases = byJob.get(job) ?? [];
     byJob.set(job, cases);

@@ -1,0 +1,22 @@
+/** Counts what a judge has let pass, by reason, so that a green run shows how much it owes to leniency. */
+export class Excuses {
+  readonly #counts = new Map<string, number>();
+
+  add(reason: string, count = 1): void {
+    if (count > 0) this.#counts.set(reason, (this.#counts.get(reason) ?? 0) + count);
+  }
+
+  addAll(other: Excuses): void {
+    for (const [reason, count] of other.#counts) this.add(reason, count);
+  }
+
+  /** Each line is `<count> × <reason>`. */
+  get lines(): readonly string[] {
+    return Array.from(this.#counts, ([reason, count]) => `${count} × ${reason}`);
+  }
+
+  /** Writes past the console, which Jest silences in the gate. */
+  print(judge: string, output: { write(text: string): unknown } = process.stderr): void {
+    output.write(`excused in ${judge}: ${this.#counts.size === 0 ? 'nothing' : this.lines.join('; ')}\n`);
+  }
+}
