@@ -24,7 +24,7 @@ const clock: Clock = {
 };
 
 /** Runs attempts with these outcomes. The flush deadline passes during the last one. */
-async function attempted(outcomes: readonly SendOutcome[]) {
+async function attempted(outcomes: readonly SendOutcome[], random = 0) {
   const over = new AbortController();
   const left = [...outcomes];
   const integration: Integration = {
@@ -40,7 +40,7 @@ async function attempted(outcomes: readonly SendOutcome[]) {
   const { signal } = over;
   return sendWithRetries(integration, NOTIFICATION, {
     clock,
-    random: () => 0,
+    random: () => random,
     signal,
     attemptSignal: signal,
     onAttempt: () => undefined,
@@ -83,5 +83,15 @@ describe('the pause before a retry', () => {
     pausesMs.length = 0;
     await attempted([{ ...ERROR_500, retryAfterMs: 7000 }, { ...ERROR_500, retryAfterMs: 10 }, ERROR_500, CUT]);
     expect(pausesMs).toEqual([7000, 375, 563]);
+  });
+
+  it.each([
+    [0, [250, 375]],
+    [0.5, [500, 750]],
+    [1, [750, 1125]],
+  ])('varies by half in either direction: a random %d gives %j', async (random, expectedMs) => {
+    pausesMs.length = 0;
+    await attempted([ERROR_500, ERROR_500, CUT], random);
+    expect(pausesMs).toEqual(expectedMs);
   });
 });

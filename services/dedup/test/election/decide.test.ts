@@ -4,6 +4,7 @@ import { type ElectedState, isElectable, vacate } from '../../src/election/clust
 import { applyOperatorCommand, decide, type RecordInput } from '../../src/election/decide.ts';
 import { ElectionTable } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS } from '../../src/election/settings.ts';
+import { ago, NOW_MS, sentAgo, type Stage, staged, UNSEEN } from './staged-cluster.ts';
 
 const SETTINGS = DEFAULT_ELECTION_SETTINGS;
 
@@ -29,7 +30,10 @@ describe('decide', () => {
       verdict: 'accept',
       reason: 'first-seen',
       state: { epoch: 1, replica: 'a', receivedAtMs: 100_000, announcedAtMs: 100_000, fromTimestampMs: null },
-      effect: { kind: 'elect', election: { epoch: 1, replica: 'a', electedAtMs: 100_000, fromTimestampMs: null } },
+      effect: {
+        kind: 'elect',
+        election: { epoch: 1, replica: 'a', reason: 'first-seen', electedAtMs: 100_000, fromTimestampMs: null },
+      },
     });
   });
 
@@ -125,6 +129,27 @@ describe('decide', () => {
       true,
       false,
     ]);
+  });
+});
+
+describe('an election', () => {
+  test.each<[string, Stage, number | undefined]>([
+    ['its newest sample', { a: { highMs: ago(5), lagMs: 2000 } }, ago(5)],
+    ['no stray timestamp beyond what its lag allows', { a: { highMs: NOW_MS + 60_000, lagMs: 2000 } }, ago(2)],
+    ['no sample if it never sent one', { a: UNSEEN }, undefined],
+  ])('names the previous replica with %s', (_name, stage, highTimestampMs) => {
+    const [state] = staged('b', stage);
+    const { effect } = applyOperatorCommand(state, { kind: 'failover', replica: 'b' }, NOW_MS);
+    expect(effect).toHaveProperty('election.previous', { replica: 'a', receivedAtMs: NOW_MS, highTimestampMs });
+  });
+
+  test('for lost scrapes drops the record after the hole, and starts the epoch before it', () => {
+    const [state, observed] = staged('a', { a: sentAgo(25), state: { receivedAtMs: ago(25) } });
+    expect(decide(state, record('a', NOW_MS / 1000, observed), SETTINGS)).toMatchObject({
+      verdict: 'drop',
+      reason: 'standby',
+      effect: { election: { replica: 'b', reason: 'lost-scrapes', fromTimestampMs: ago(25) } },
+    });
   });
 });
 

@@ -1,11 +1,15 @@
 import { describe, expect, test } from '@jest/globals';
+import { SeriesTable } from '@tandem/prometheus/series';
+import type { SamplesHeaders } from '@tandem/records';
 
 import { Comparison, type Verdict } from '../../src/merge/comparison.ts';
-import type { Listed } from '../../src/merge/listed.ts';
-import type { OutputView } from '../../src/merge/output-view.ts';
+import { Listed } from '../../src/merge/listed.ts';
+import { OutputView } from '../../src/merge/output-view.ts';
 import { Part } from '../../src/merge/part.ts';
 import { Piece } from '../../src/merge/piece.ts';
 import { BodySamples } from '../../src/output/body-samples.ts';
+import { EmittedTargets } from '../../src/output/emitted-targets.ts';
+import { Sources } from '../../src/output/sources.ts';
 
 const INTERVAL_MS = 15_000;
 const LAST_MS = 100_000;
@@ -31,6 +35,19 @@ interface Cohort {
   readonly lagMs?: number;
 }
 
+function listed(replica: string, receivedAtMs: number, samples: number): Listed {
+  const record = { offset: receivedAtMs, timestampMs: receivedAtMs, key: null, value: null, headers: {} };
+  const pair = { cluster: 'c', replica };
+  const headers: SamplesHeaders = { tenant: 'user', protocol: '1.0', pair, samples, receivedAtMs, downTargets: [] };
+  return new Listed({ record, headers }, { keys: [0], counts: [samples] }, receivedAtMs);
+}
+
+function viewAt(nowMs: number): OutputView {
+  const times = { nowMs, clockMs: nowMs, slowestMs: nowMs, electedFromMs: LAST_MS };
+  const situation = { ...times, elected: 'b', replicas: [], windowMs: 120_000, fills: true, fillsUp: false };
+  return new OutputView(new EmittedTargets(new SeriesTable({ capacity: 0 })), new Sources(), situation);
+}
+
 function partsOf(replica: 'a' | 'b', series: readonly Copies[], lastMs: number, lagMs: number): readonly Part[] {
   const rows = [...series.keys()];
   return [lastMs - 2 * INTERVAL_MS, lastMs - INTERVAL_MS, lastMs].map((timeMs, scrape) => {
@@ -40,8 +57,7 @@ function partsOf(replica: 'a' | 'b', series: readonly Copies[], lastMs: number, 
       body.doubles[2 * row + 1] = timeMs;
       body.doubles[body.valuesFrom + row] = copies[replica][scrape] ?? NaN;
     }
-    const sent = { replica, offset: timeMs, receivedAtMs: timeMs + lagMs } as Listed;
-    const piece = new Piece(sent, [{ from: 0, count: series.length }]);
+    const piece = new Piece(listed(replica, timeMs + lagMs, series.length), [{ from: 0, count: series.length }]);
     Piece.read([piece], body);
     return new Part(piece, rows, rows);
   });
@@ -51,7 +67,7 @@ function verdictOf({ declared = [], untyped = [], laterMs = 8000, lagMs = 10_000
   const series = [...declared, ...untyped];
   const timeMs = LAST_MS + laterMs;
   const comparison = new Comparison({
-    view: { situation: { elected: 'b' } } as OutputView,
+    view: viewAt(timeMs + lagMs),
     emitted: {
       source: 'a',
       epoch: 1,
