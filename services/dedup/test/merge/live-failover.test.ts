@@ -3,10 +3,12 @@ import { setMaxListeners } from 'node:events';
 import { expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed } from '@tandem/testing';
 
-import { play } from '../play/play.ts';
+import { throughService } from '../play/drivers.ts';
+import { play, type Stored } from '../play/play.ts';
 import { secondsBetween } from '../play/queries.ts';
 import type { Loop } from '../play/senders.ts';
 import { background, phasesOf } from '../play/shapes.ts';
+import { SETTINGS } from '../support/pipeline.ts';
 
 // The simulated log adds an abort listener for each wait.
 setMaxListeners(0);
@@ -35,16 +37,13 @@ test.each(SEEDS)('a live query does not notice that the elected replica dies (se
   const { stored } = await play({ ...pair, stops: { a: [diesAt, Infinity] } }, random.between(1, 4));
   for (const series of new Set(stored.map((sample) => sample.series))) {
     const own = stored.filter((sample) => sample.series === series);
-    for (const now of secondsBetween(80, 200)) {
+    const noticedAt = secondsBetween(80, 200).filter((now) => {
       const known = own.filter(({ arrivedAt, at }) => arrivedAt <= now && at > now - 60);
+      const isFresh = now - (known.at(-1)?.at ?? 0) <= 35;
       // `rate(…[1m])` needs two samples.
-      expect({ series, now, isFresh: now - (known.at(-1)?.at ?? 0) <= 35, hasRate: known.length >= 2 }).toEqual({
-        series,
-        now,
-        isFresh: true,
-        hasRate: true,
-      });
-    }
+      return !isFresh || known.length < 2;
+    });
+    expect({ series, noticedAt }).toEqual({ series, noticedAt: [] });
   }
 });
 
@@ -61,3 +60,12 @@ test.each(SEEDS)(
     expect(resumed?.arrivedAt).toBeLessThanOrEqual((sent.a.at(-1)?.arrivedAt ?? 0) + 31);
   },
 );
+
+test('the whole service stores the same samples at the same times as its processor alone', async () => {
+  const pair = { seconds: 220, loops: background(), stops: { a: [100, 160] as const }, shards: 2 };
+  const { sent, stored } = await play(pair, 2, SETTINGS, throughService());
+  const hasWaited = ({ series, at, arrivedAt }: Stored): boolean =>
+    sent.b.some((sample) => sample.series === series && sample.at === at && sample.arrivedAt < arrivedAt);
+  expect(stored.some(hasWaited)).toBe(true);
+  expect((await play(pair, 2)).stored).toEqual(stored);
+});

@@ -1,5 +1,6 @@
 import { clusterKey, decodeDedupedHeaders, encodeSamplesHeaders } from '@tandem/records';
 import { compress, decode, decompress, encode, scan } from '@tandem/remote-write';
+import { entryOf } from '@tandem/runtime/maps';
 
 import { bodiesOf, clockRecord, createInstance, runToEnd, SETTINGS, T0, TOPICS } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
@@ -121,7 +122,7 @@ export function outputOf(storage: SimulatedStorage): ReadonlyMap<string, readonl
       const emitted = samples.map(({ timestampMs, value, stale }): Emitted => {
         return { at: (timestampMs - T0) / 1000, value: stale ? 'stale' : value, replica };
       });
-      output.set(name, [...(output.get(name) ?? []), ...emitted]);
+      entryOf(output, name, () => []).push(...emitted);
     }
   }
   return output;

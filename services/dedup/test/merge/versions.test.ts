@@ -4,6 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { describe, expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed } from '@tandem/testing';
 
+import { throughService } from '../play/drivers.ts';
 import { NO_HANDOVERS, play, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Labels, Line, Loop, Replica } from '../play/senders.ts';
@@ -234,7 +235,9 @@ describe('a target that only the standby has', () => {
 
   test.each([true, false])('stays removed if the elected replica has removed it (with up: %s)', async (hasUp) => {
     const loop = only((replica, at) => replica === 'b' || at < 100, hasUp);
-    const { stored, metrics } = await play({ seconds: 1000, loops: [...background(), loop] }, 3, NO_HANDOVERS);
+    let metrics = '';
+    const service = throughService((text) => (metrics = text));
+    const { stored } = await play({ seconds: 1000, loops: [...background(), loop] }, 3, NO_HANDOVERS, service);
     expect(named(stored, 'memory').at(-1)).toMatchObject({ at: 108.302, value: 'stale' });
     expect(metrics).toContain('tandem_dedup_left_out_targets 1');
   });

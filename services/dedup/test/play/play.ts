@@ -1,14 +1,24 @@
 // Sends a pair's requests to dedup one by one, and notes what a store gets and when.
 import type { LogRecord } from '@tandem/log';
-import { clusterKey, encodeSamplesHeaders } from '@tandem/records';
+import type { Label } from '@tandem/prometheus/series';
+import { clusterKey, encodeSamplesHeaders, isWatermark } from '@tandem/records';
 import { compress, decode, decompress, encode, formatRuns, scan, targetRuns } from '@tandem/remote-write';
-import { createMetrics } from '@tandem/runtime/telemetry';
+import { entryOf } from '@tandem/runtime/maps';
 
 import type { DedupSettings } from '../../src/index.ts';
-import { bodiesOf, clockRecord, createInstance, SETTINGS, T0, TOPICS, waitFor } from '../support/pipeline.ts';
-import { ScriptedLeases } from '../support/scripted-leases.ts';
-import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
-import { type Pair, type Replica, type Request, requestsOf, type Sample, type Sent, seriesOf } from './senders.ts';
+import { clockRecord, SETTINGS, T0, TOPICS } from '../support/pipeline.ts';
+import { SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
+import { throughProcessor } from './drivers.ts';
+import {
+  type Pair,
+  type Replica,
+  type Request,
+  requestsOf,
+  type Sample,
+  type Sent,
+  type SeriesIdentity,
+  seriesOf,
+} from './senders.ts';
 
 /** A sample with the time at which the store got it. */
 export interface Stored extends Sample {
@@ -18,8 +28,6 @@ export interface Stored extends Sample {
 export interface Played {
   readonly sent: Readonly<Record<Replica, readonly Sent[]>>;
   readonly stored: readonly Stored[];
-  /** The metrics of the last instance at the end. */
-  readonly metrics: string;
 }
 
 /** Without handovers, only the merge can fill a hole that is shorter than the failover timeout. */
@@ -29,33 +37,23 @@ export const NO_HANDOVERS: DedupSettings = {
 };
 
 /** @param takeovers the number of instances of dedup that share the work, one after the other */
-export async function play(pair: Pair, takeovers = 1, settings = SETTINGS): Promise<Played> {
+export async function play(pair: Pair, takeovers = 1, settings = SETTINGS, drive = throughProcessor): Promise<Played> {
   const requests = requestsOf(pair);
   const records = withIdleClock(requests.map((request) => recordOf(request, pair)));
   const storage = new SimulatedStorage();
-  const stored: Stored[] = [];
   const share = Math.ceil(records.length / takeovers);
-  let read = 0;
-  let text = '';
+  let timesMs: readonly number[] = [];
   for (let from = 0; from < records.length; from += share) {
-    const log = new SimulatedLog(storage);
-    const metrics = createMetrics({ version: 'test', processMetrics: false });
-    const service = createInstance({ log, leases: new ScriptedLeases(), settings, metrics });
-    await service.start(new AbortController().signal);
-    for (const record of records.slice(from, from + share)) {
-      storage.append(TOPICS.samples, 0, [record]);
-      await waitFor(() => log.errors.length > 0 || storage.drained(TOPICS.samples), 'the record to be committed');
-      if (log.errors.length > 0) throw new Error('the service failed', { cause: log.errors[0] });
-      const bodies = bodiesOf(storage, 0, read);
-      stored.push(...bodies.flatMap((body) => storedOf(body, (record.timestampMs - T0) / 1000)));
-      read = storage.records(TOPICS.deduped).length;
-    }
-    text = await metrics.render();
-    await service.stop();
+    timesMs = timesMs.concat(await drive(storage, records.slice(from, from + share), settings));
   }
+  const outputs = storage.records(TOPICS.deduped);
+  if (outputs.length !== timesMs.length) throw new Error('dedup wrote a record at an unknown time');
+  const stored = outputs.flatMap((output, index) =>
+    isWatermark(output.headers) ? [] : storedOf(output, ((timesMs[index] ?? NaN) - T0) / 1000),
+  );
   const sentBy = (name: Replica): Sent[] =>
     requests.flatMap(({ replica, samples }) => (replica === name ? samples : []));
-  return { sent: { a: sentBy('a'), b: sentBy('b') }, stored, metrics: text };
+  return { sent: { a: sentBy('a'), b: sentBy('b') }, stored };
 }
 
 /** Adds the empty requests that dedup appends by the wall clock, which stands still in a play. */
@@ -69,10 +67,8 @@ function withIdleClock(records: readonly TestRecord[]): readonly TestRecord[] {
 }
 
 function recordOf({ at, replica, samples, isGuest }: Request, { isVmagent }: Pair): TestRecord {
-  const series = samples.map(({ labels, at: seconds, value }) => ({
-    labels: Object.entries({ ...labels, cluster: 'c', __replica__: replica })
-      .map(([name, text]) => ({ name, value: text }))
-      .toSorted((x, y) => (x.name < y.name ? -1 : 1)),
+  const series = samples.map(({ series: name, labels, at: seconds, value }) => ({
+    labels: labelsSentBy(replica, { series: name, labels }),
     samples: [
       {
         value: value === 'stale' ? NaN : value,
@@ -87,7 +83,6 @@ function recordOf({ at, replica, samples, isGuest }: Request, { isVmagent }: Pai
   const { downTargets, upSamples, downSamples, minTimestampMs = 0, maxTimestampMs = 0 } = scanned.summary;
   const timestampMs = T0 + Math.round(at * 1000);
   const headers = encodeSamplesHeaders({
-    ...formatRuns(targetRuns('v1', body, '__replica__'), minTimestampMs),
     tenant: 't',
     pair: { cluster: 'c', replica, ...(isGuest && { isGuest }) },
     protocol: '1.0',
@@ -97,6 +92,7 @@ function recordOf({ at, replica, samples, isGuest }: Request, { isVmagent }: Pai
     downTargets,
     upSamples,
     downSamples,
+    ...formatRuns(targetRuns('v1', body, '__replica__'), minTimestampMs),
     ...(isVmagent === true && { unordered: true }),
   });
   return { timestampMs, key: clusterKey('t', 'c'), value: compress(body), headers };
@@ -107,11 +103,32 @@ function storedOf({ value: bytes }: LogRecord, arrivedAt: number): readonly Stor
   const decoded = body.ok ? decode('v1', body.data) : body;
   if (!decoded.ok) throw new Error('dedup wrote an unreadable record');
   return decoded.series.flatMap((series) => {
-    const own = series.labels.filter(({ name }) => name !== 'cluster');
-    const labels = Object.fromEntries(own.map(({ name, value }) => [name, value]));
+    const { series: name, labels } = identityOf(series.labels);
     return series.samples.map(({ timestampMs, value, stale }): Stored => {
       const at = (timestampMs - T0) / 1000;
-      return { series: seriesOf(labels), labels, at, value: stale ? 'stale' : value, arrivedAt };
+      return { series: name, labels, at, value: stale ? 'stale' : value, arrivedAt };
     });
+  });
+}
+
+// Plays have few series with many samples, so the labels of each series are converted once in each direction.
+const sentLabels = new Map<string, readonly Label[]>();
+const identities = new Map<string, SeriesIdentity>();
+
+function labelsSentBy(replica: string, { series, labels }: SeriesIdentity): readonly Label[] {
+  return entryOf(sentLabels, replica + series, () =>
+    Object.entries({ ...labels, cluster: 'c', __replica__: replica })
+      .map(([name, value]) => ({ name, value }))
+      .toSorted((x, y) => (x.name < y.name ? -1 : 1)),
+  );
+}
+
+function identityOf(stored: readonly Label[]): SeriesIdentity {
+  let key = '';
+  for (const { name, value } of stored) key += `${name}\0${value}\0`;
+  return entryOf(identities, key, () => {
+    const own = stored.filter(({ name }) => name !== 'cluster');
+    const labels = Object.fromEntries(own.map(({ name, value }) => [name, value]));
+    return { series: seriesOf(labels), labels };
   });
 }

@@ -1,4 +1,5 @@
 // A pair of Prometheus servers or vmagents, as far as their requests show. Times are seconds since the play began.
+import { entryOf } from '@tandem/runtime/maps';
 
 export type Labels = Readonly<Record<string, string>>;
 export type Replica = 'a' | 'b';
@@ -43,6 +44,8 @@ export interface Sample {
   readonly at: number;
   readonly value: number | 'stale';
 }
+
+export type SeriesIdentity = Pick<Sample, 'series' | 'labels'>;
 
 export interface Sent extends Sample {
   /** When the replica queued it. */
@@ -94,7 +97,8 @@ function requestsOfReplica(pair: Pair, replica: Replica): readonly Request[] {
   const backAt = upAt + (replica === 'a' ? 3 : 0);
   const batches = new Map<number, Sent[]>();
   for (const sample of pair.loops.flatMap((loop) => samplesOf(loop, replica, pair))) {
-    const phase = ((hashOf(sample.series + replica) % shards) * DEADLINE) / shards + (replica === 'a' ? 0.1 : 0.45);
+    const shard = shards === 1 ? 0 : hashOf(sample.series + replica) % shards;
+    const phase = (shard * DEADLINE) / shards + (replica === 'a' ? 0.1 : 0.45);
     const readAt = readsEvery === undefined ? sample.writtenAt : Math.ceil(sample.writtenAt / readsEvery) * readsEvery;
     const sentAt = Math.floor((readAt - phase) / DEADLINE + 1) * DEADLINE + phase;
     // A backlog is sent thirty times as fast as it grew.
@@ -102,7 +106,7 @@ function requestsOfReplica(pair: Pair, replica: Replica): readonly Request[] {
     if (sample.writtenAt < startsAt && arrivedAt >= stopsAt) continue;
     const batch = batches.get(arrivedAt) ?? [];
     batches.set(arrivedAt, batch);
-    batch.push({ ...sample, arrivedAt });
+    batch.push({ arrivedAt, ...sample });
   }
   return [...batches]
     .toSorted(([x], [y]) => x - y)
@@ -114,6 +118,7 @@ function samplesOf(loop: Loop, replica: Replica, pair: Pair): readonly Omit<Sent
   const [stopsAt = Infinity, startsAt = Infinity] = pair.stops?.[replica] ?? [];
   const samples: Omit<Sent, 'arrivedAt'>[] = [];
   const newest = new Map<string, number>();
+  const identify = identifier(loop);
   let tracked = new Map<string, Labels>();
   let answered = tracked;
   for (let at = loop.phases[replica]; at < seconds; at = rounded(at + loop.every)) {
@@ -126,8 +131,7 @@ function samplesOf(loop: Loop, replica: Replica, pair: Pair): readonly Omit<Sent
     const writtenAt = shown === undefined ? removalWrittenAt : at;
     // vmagent ends the series of a removed target again if its last scrape has failed.
     const before = shown === undefined && isVmagent ? new Map([...answered, ...tracked]) : tracked;
-    const write = (labels: Labels, timestamp: number, value: Sample['value']): void => {
-      const series = seriesOf(labels);
+    const write = (series: string, labels: Labels, timestamp: number, value: Sample['value']): void => {
       const newestAt = newest.get(series) ?? -Infinity;
       if (timestamp <= newestAt && !isVmagent) return;
       newest.set(series, timestamp);
@@ -135,17 +139,27 @@ function samplesOf(loop: Loop, replica: Replica, pair: Pair): readonly Omit<Sent
     };
     tracked = new Map();
     for (const [name, own, value, stampedAt] of linesOf(loop, shown)) {
-      const labels = { ...loop.labels, ...own, __name__: name };
-      const present = Object.fromEntries(Object.entries(labels).filter(([, text]) => text !== ''));
-      write(present, rounded(stampedAt ?? at), value);
-      if (stampedAt === undefined || isVmagent) tracked.set(seriesOf(present), present);
+      const { series, labels } = identify(name, own);
+      write(series, labels, rounded(stampedAt ?? at), value);
+      if (stampedAt === undefined || isVmagent) tracked.set(series, labels);
     }
     if (shown !== 'down') answered = tracked;
     // vmagent aligns the timestamps of samples, but gives stale markers the real time (lib/promscrape/scrapework.go).
     const endAt = shown === undefined ? removedAt : rounded(isVmagent ? at + 0.001 : at);
-    for (const [series, labels] of before) if (!tracked.has(series)) write(labels, endAt, 'stale');
+    for (const [series, labels] of before) if (!tracked.has(series)) write(series, labels, endAt, 'stale');
   }
   return samples;
+}
+
+/** Returns a function that gives a loop's line its series. It works that out once for all scrapes. */
+function identifier(loop: Loop): (name: string, own: Labels) => SeriesIdentity {
+  const known = new Map<string, SeriesIdentity>();
+  return (name, own) =>
+    entryOf(known, name + JSON.stringify(own), () => {
+      const all = Object.entries({ ...loop.labels, ...own, __name__: name });
+      const labels = Object.fromEntries(all.filter(([, text]) => text !== ''));
+      return { series: seriesOf(labels), labels };
+    });
 }
 
 function linesOf({ hasUp = true }: Loop, shown: readonly Line[] | 'down' | undefined): readonly Line[] {

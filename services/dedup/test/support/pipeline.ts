@@ -124,6 +124,9 @@ export function recordOf({ at, replica, replicaLabel, samples, ...more }: TestRe
   };
 }
 
+const CLOCK_KEY = tenantKey('t');
+const EMPTY_BODY = compress(new Uint8Array());
+
 /** Returns the empty request with which dedup moves the time of an idle partition on. */
 export function clockRecord(at: number): TestRecord {
   const timestampMs = Math.round(T0 + at * 1000);
@@ -134,7 +137,7 @@ export function clockRecord(at: number): TestRecord {
     receivedAtMs: timestampMs,
     downTargets: [],
   });
-  return { timestampMs, key: tenantKey('t'), value: compress(new Uint8Array()), headers };
+  return { timestampMs, key: CLOCK_KEY, value: EMPTY_BODY, headers };
 }
 
 /** Returns the samples of a `deduped` record as `series@seconds`. */

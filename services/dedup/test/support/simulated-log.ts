@@ -20,15 +20,19 @@ export interface TestRecord extends Omit<LogRecord, 'offset'> {
   readonly trueMs?: number;
 }
 
+interface StoredPartition {
+  readonly records: (LogRecord & TestRecord)[];
+  start: number;
+  position: number;
+  holder: object | undefined;
+}
+
 /** The records, committed positions and partition owners that all simulated clients share. */
 export class SimulatedStorage {
   readonly partitions: number;
   /** If the test keeps this up to date, it is the time of all that dedup writes. */
   clock: Pick<TestRecord, 'timestampMs' | 'trueMs'> | undefined;
-  readonly #records = new Map<string, LogRecord[]>();
-  readonly #positions = new Map<string, number>();
-  readonly #holders = new Map<string, object>();
-  readonly #starts = new Map<string, number>();
+  readonly #topics = new Map<string, StoredPartition[]>();
   #waiting: (() => void)[] = [];
 
   constructor(partitions = 1) {
@@ -37,15 +41,19 @@ export class SimulatedStorage {
 
   /** Returns all records of a partition. Transactions leave gaps in the offsets, as in Kafka. */
   records(topic: string, partition = 0): LogRecord[] {
-    const name = `${topic}/${partition}`;
-    let records = this.#records.get(name);
-    if (records === undefined) this.#records.set(name, (records = []));
-    return records;
+    return this.#partition(topic, partition).records;
+  }
+
+  #partition(topic: string, partition: number): StoredPartition {
+    let partitions = this.#topics.get(topic);
+    if (partitions === undefined) this.#topics.set(topic, (partitions = []));
+    return (partitions[partition] ??= { records: [], start: 0, position: 0, holder: undefined });
   }
 
   /** The newest append time across all partitions. */
   get newestMs(): number {
-    return Math.max(0, ...Array.from(this.#records.values(), (records) => records.at(-1)?.timestampMs ?? 0));
+    const partitions = [...this.#topics.values()].flat();
+    return Math.max(0, ...partitions.map(({ records }) => records.at(-1)?.timestampMs ?? 0));
   }
 
   end(topic: string, partition: number): number {
@@ -54,9 +62,12 @@ export class SimulatedStorage {
   }
 
   append(topic: string, partition: number, records: readonly TestRecord[], hole = 0): void {
-    const target = this.records(topic, partition);
+    const target = this.#partition(topic, partition).records;
     let offset = this.end(topic, partition) + hole;
-    for (const record of records) target.push({ ...record, offset: offset++ });
+    // On Node 20, `{ ...record, offset }` gives each copy a hidden class of its own, which slows down all its readers.
+    for (const { key, value, headers, timestampMs, trueMs } of records) {
+      target.push({ offset: offset++, key, value, headers, timestampMs, ...(trueMs !== undefined && { trueMs }) });
+    }
     this.wake();
   }
 
@@ -64,35 +75,37 @@ export class SimulatedStorage {
   retain(topic: string, partition: number, fromOffset: number): void {
     const records = this.records(topic, partition);
     records.splice(0, records.filter(({ offset }) => offset < fromOffset).length);
-    this.#starts.set(`${topic}/${partition}`, fromOffset);
+    this.#partition(topic, partition).start = fromOffset;
   }
 
   /** Returns the first retained offset. */
   start(topic: string, partition: number): number {
-    return this.#starts.get(`${topic}/${partition}`) ?? 0;
+    return this.#partition(topic, partition).start;
   }
 
   position(topic: string, partition: number): number {
-    return this.#positions.get(`${topic}/${partition}`) ?? 0;
+    return this.#partition(topic, partition).position;
   }
 
   /** Returns whether all partitions of a topic are fully committed. */
   drained(topic: string): boolean {
-    return Array.from({ length: this.partitions }, (_, p) => this.position(topic, p) >= this.end(topic, p)).every(
-      Boolean,
-    );
+    for (let partition = 0; partition < this.partitions; partition++) {
+      if (this.position(topic, partition) < this.end(topic, partition)) return false;
+    }
+    return true;
   }
 
   hold(topic: string, partition: number): object {
     const token = {};
-    this.#holders.set(`${topic}/${partition}`, token);
+    this.#partition(topic, partition).holder = token;
     return token;
   }
 
   commit({ topic: from, partition, token }: Ownership, next: number, outputs: readonly OutgoingRecord[]): void {
-    if (this.#holders.get(`${from}/${partition}`) !== token) throw new LogError('fenced', 'cannot commit: fenced');
-    this.#positions.set(`${from}/${partition}`, next);
-    const input = this.records(from, partition);
+    const held = this.#partition(from, partition);
+    if (held.holder !== token) throw new LogError('fenced', 'cannot commit: fenced');
+    held.position = next;
+    const input = held.records;
     // Outputs take the append time of their input, as if processing were instant. Each transaction skips an offset.
     outputs.forEach(({ topic, partition: target, key, value, headers = {} }, i) => {
       const source =
@@ -100,14 +113,15 @@ export class SimulatedStorage {
         (topic === 'samples' ? input.findLast(({ offset }) => offset < next) : undefined);
       const beforeMs = this.records(topic, target).at(-1)?.timestampMs ?? 0;
       const timestampMs = Math.max(beforeMs, source?.timestampMs ?? 0);
-      const record = { key, value: value === null ? null : Uint8Array.from(value), headers, timestampMs };
-      this.append(topic, target, [{ ...record, ...this.clock }], i === 0 ? 1 : 0);
+      const record = { key, value: value === null ? null : new Uint8Array(value), headers, timestampMs, ...this.clock };
+      this.append(topic, target, [record], i === 0 ? 1 : 0);
     });
     this.wake();
   }
 
   /** Resolves at the next change, or when the signal is aborted. */
   changed(signal?: AbortSignal): Promise<void> {
+    if (signal?.aborted === true) return Promise.resolve();
     return new Promise((resolve) => {
       const done = (): void => {
         signal?.removeEventListener('abort', done);
@@ -226,7 +240,7 @@ export class SimulatedLog implements Log {
       while (!signal.aborted) {
         const failed = new AbortController();
         try {
-          await onClaim(this.#claim(topics[0] ?? '', partition, AbortSignal.any([signal, failed.signal])));
+          await onClaim(this.claim(topics[0] ?? '', partition, AbortSignal.any([signal, failed.signal])));
         } catch (error) {
           this.errors.push(error);
           onError?.(error);
@@ -244,7 +258,8 @@ export class SimulatedLog implements Log {
     });
   }
 
-  #claim(topic: string, partition: number, signal: AbortSignal): Claim {
+  /** Takes a partition, and fences its previous owner. */
+  claim(topic: string, partition: number, signal: AbortSignal): Claim {
     const token = this.#storage.hold(topic, partition);
     return {
       topic,
