@@ -1,13 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
+import { anyCharacter } from '@tandem/testing/arbitraries';
 import * as fc from 'fast-check';
 
 import { HeaderAssembler } from '../src/header-assembler.ts';
 
 const name = fc.oneof(
   fc.constantFrom('tenant', 'cluster', 'min-ts', '__proto__', 'constructor', ''),
-  fc.string({ unit: 'binary', maxLength: 80 }),
+  fc.string({ unit: anyCharacter, maxLength: 80 }),
 );
-const value = fc.oneof(fc.constantFrom('a', 'b', ''), fc.string({ unit: 'binary', maxLength: 80 }));
+const value = fc.oneof(fc.constantFrom('a', 'b', ''), fc.string({ unit: anyCharacter, maxLength: 80 }));
 const record = fc.array(fc.tuple(name, value), { maxLength: 6 });
 
 function take(assembler: HeaderAssembler, text: string): void {

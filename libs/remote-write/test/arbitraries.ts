@@ -1,3 +1,4 @@
+import { anyCharacter } from '@tandem/testing/arbitraries';
 import fc from 'fast-check';
 
 import type { Protocol } from '../src/index.ts';
@@ -48,7 +49,7 @@ export interface RequestModel {
 
 const text = fc.oneof(
   { weight: 4, arbitrary: fc.constantFrom('a', 'b', 'job', 'api', 'up', 'cluster', 'eu', '') },
-  { weight: 1, arbitrary: fc.string({ unit: 'binary' }) },
+  { weight: 1, arbitrary: fc.string({ unit: anyCharacter }) },
   { weight: 1, arbitrary: fc.string({ minLength: 120, maxLength: 140 }) },
 );
 const name = fc.oneof(fc.constantFrom('__name__', 'job', 'instance', 'pod'), text);

@@ -1,15 +1,23 @@
 /** These helpers build protobuf that no encoder would produce. */
 export const varint = (value: number | bigint): number[] => {
+  if (value >= 0 && value <= 0x7f) return [Number(value)];
   const bytes: number[] = [];
   let rest = BigInt.asUintN(64, BigInt(value));
   for (; rest > 0x7fn; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
   return [...bytes, Number(rest)];
 };
 
+/** `flat` is many times slower, and some requests have megabytes. */
+function joined(parts: readonly (readonly number[])[]): number[] {
+  const bytes: number[] = [];
+  for (const part of parts) for (const byte of part) bytes.push(byte);
+  return bytes;
+}
+
 /** A length-delimited field. */
 export const message = (number: number, ...parts: readonly (readonly number[])[]): number[] => {
-  const body = parts.flat();
-  return [...varint((number << 3) | 2), ...varint(body.length), ...body];
+  const body = joined(parts);
+  return varint((number << 3) | 2).concat(varint(body.length), body);
 };
 
 export const text = (number: number, value: string): number[] => message(number, [...Buffer.from(value)]);
@@ -22,7 +30,12 @@ export const fixed64 = (number: number, hex: string): number[] => [
   ...Buffer.from(hex, 'hex').reverse(),
 ];
 
-export const request = (...parts: readonly (readonly number[])[]): Uint8Array => Uint8Array.from(parts.flat());
+export const request = (...parts: readonly (readonly number[])[]): Uint8Array => {
+  const all = joined(parts);
+  const bytes = new Uint8Array(all.length);
+  bytes.set(all);
+  return bytes;
+};
 
 /** A double that stands for the stale marker until {@link withStaleMarkers}: JavaScript may alter the bits of a NaN. */
 export const STALE_STANDIN = 1.2345678901234567e-301;

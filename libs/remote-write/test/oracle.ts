@@ -133,7 +133,8 @@ export function timesOf(series: SeriesModel): readonly number[] {
 
 /** Asserts success and narrows the result type. */
 export function expectOk<T extends { readonly ok: boolean }>(result: T): Extract<T, { readonly ok: true }> {
-  expect(result).toHaveProperty('ok', true);
+  // A call to `expect` costs more than most of the operations whose results come here.
+  if (!result.ok) expect(result).toHaveProperty('ok', true);
   return result as Extract<T, { readonly ok: true }>;
 }
 

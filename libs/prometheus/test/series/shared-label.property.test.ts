@@ -1,11 +1,12 @@
 import { expect, it } from '@jest/globals';
+import { anyCharacter } from '@tandem/testing/arbitraries';
 import fc from 'fast-check';
 
 import { LabelBlock, LabelHasher, sharedLabel } from '../../src/series/index.ts';
 
 const text = fc.oneof(
   fc.constantFrom('', 'a', 'b', 'abcd', 'abcde', 'abcdf', 'x'.repeat(700)),
-  fc.string({ unit: 'binary' }),
+  fc.string({ unit: anyCharacter }),
 );
 const label = fc.record({ name: text, value: text });
 

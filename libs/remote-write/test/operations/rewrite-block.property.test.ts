@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 
 import { describe, expect, it } from '@jest/globals';
@@ -102,7 +103,12 @@ function tracker(seen: string[], isBatched: boolean, dropped: number): SeriesTra
   };
 }
 
-/** Returns whether a fast path wrote the block. */
+/** Jest compares texts at once, but buffers byte by byte. */
+function hexOf(data: Uint8Array): string {
+  return Buffer.from(data).toString('hex');
+}
+
+/** Returns whether a fast path wrote the block. It runs thousands of times, and `assert` is cheaper than `expect`. */
 function expectAgreement(protocol: Protocol, bytes: Uint8Array, dropped = 0): boolean {
   const quickSeen: string[] = [];
   const plainSeen: string[] = [];
@@ -113,16 +119,16 @@ function expectAgreement(protocol: Protocol, bytes: Uint8Array, dropped = 0): bo
     ),
   );
   const plain = rewrite(protocol, bytes.slice(), { replicaLabel: REPLICA, series: tracker(plainSeen, false, dropped) });
-  expect(quick.ok || quick.problem).toEqual(plain.ok || plain.problem);
+  assert.deepEqual(quick.ok || quick.problem, plain.ok || plain.problem);
   if (!quick.ok || !plain.ok) return false;
   const { block, ...counts } = quick;
   const body = block === undefined ? new Uint8Array() : inflated(block);
   const contentOf = (data: Uint8Array): string =>
-    protocol === 'v1' ? Buffer.from(data).toString('hex') : JSON.stringify(decode(protocol, data));
+    protocol === 'v1' ? hexOf(data) : JSON.stringify(decode(protocol, data));
   // Blanking can hide a replica name that is not UTF-8.
   const isComparable = protocol === 'v1' || decode(protocol, plain.body).ok;
-  expect(isComparable && contentOf(body)).toBe(isComparable && contentOf(plain.body));
-  expect(quickSeen.join()).toBe(plainSeen.join());
+  if (isComparable) assert.equal(contentOf(body), contentOf(plain.body));
+  assert.equal(quickSeen.join(), plainSeen.join());
   expect(plain).toMatchObject(counts);
   return block !== undefined && Buffer.compare(block, compress(plain.body)) !== 0;
 }
@@ -168,7 +174,7 @@ describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
         const { value } = expectOk(inflate(input, Infinity, (data) => rewriteBlock(protocol, input, data, options())));
         const { block, ...counts } = expectOk(value);
         const plain = expectOk(rewrite(protocol, bodyOf(series), options()));
-        expect(Buffer.from(block === undefined ? [] : inflated(block))).toEqual(Buffer.from(plain.body));
+        expect(block === undefined ? '' : hexOf(inflated(block))).toBe(hexOf(plain.body));
         expect(plain).toMatchObject(counts);
       }),
       { numRuns: testRuns(protocol === 'v1' ? 200 : 20) },
@@ -185,7 +191,7 @@ describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
           const { value } = expectOk(inflate(input, Infinity, (data) => rewriteBlock(protocol, input, data, options)));
           if (!value.ok || value.block === undefined) return value;
           expect(encodingOf(value.block)).toBe(encoding);
-          return { ...value, seen: seen.join(), block: Buffer.from(inflated(value.block)).toString('hex') };
+          return { ...value, seen: seen.join(), block: hexOf(inflated(value.block)) };
         };
         expect(outcomeIn('compact')).toEqual(outcomeIn('snappy'));
       }),

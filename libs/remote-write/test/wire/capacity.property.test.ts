@@ -25,7 +25,7 @@ function oneSeries(version: Protocol, first: readonly number[], again: readonly 
   const head = [0x78, 0x01, version === 'v1' ? 0x0a : 0x2a, ...lengthOf(length), ...first];
   const bytes = new Uint8Array(head.length - first.length + length);
   bytes.set(head);
-  for (let i = head.length; i < bytes.length; i++) bytes[i] = again[(i - head.length) % again.length] ?? 0;
+  Buffer.from(bytes.buffer).fill(Buffer.from(again), head.length);
   return bytes;
 }
 

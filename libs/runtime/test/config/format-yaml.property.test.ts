@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { anyCharacter } from '@tandem/testing/arbitraries';
 import fc from 'fast-check';
 import { parse } from 'yaml';
 
@@ -36,7 +37,7 @@ const SYNTAX = [
   '\u202E',
 ];
 
-const text = fc.oneof(fc.constantFrom(...LOOKALIKES, ...SYNTAX), fc.string(), fc.string({ unit: 'binary' }));
+const text = fc.oneof(fc.constantFrom(...LOOKALIKES, ...SYNTAX), fc.string(), fc.string({ unit: anyCharacter }));
 
 test('readers of YAML 1.1 and 1.2 get what a reader of JSON gets, and a terminal gets no control characters', () => {
   const values = fc.oneof(fc.jsonValue(), fc.dictionary(text, fc.oneof(text, fc.array(text), fc.double())));

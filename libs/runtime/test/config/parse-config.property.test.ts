@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { anyCharacter } from '@tandem/testing/arbitraries';
 import fc from 'fast-check';
 import { stringify } from 'yaml';
 import { z } from 'zod';
@@ -41,7 +42,7 @@ describe('any input yields a configuration or well-formed problems', () => {
   test('any text', () => {
     fc.assert(
       fc.property(
-        fc.oneof(fc.string({ unit: 'binary' }), fc.stringMatching(/^[\s\w:{}[\],&*!|>'"%@`#?-]*$/u)),
+        fc.oneof(fc.string({ unit: anyCharacter }), fc.stringMatching(/^[\s\w:{}[\],&*!|>'"%@`#?-]*$/u)),
         (text) => {
           expectOutcome(parse(text));
         },

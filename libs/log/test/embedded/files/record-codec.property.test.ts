@@ -1,10 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
+import { anyCharacter } from '@tandem/testing/arbitraries';
 import * as fc from 'fast-check';
 
 import { decodeRecord, encodeHead } from '../../../src/embedded/files/record-codec.ts';
 
 const bytes = fc.oneof(fc.constant(null), fc.uint8Array({ maxLength: 300 }));
-const text = fc.string({ unit: 'binary', maxLength: 200 });
+const text = fc.string({ unit: anyCharacter, maxLength: 200 });
 const headers = fc.dictionary(text, text, { maxKeys: 5 });
 const plain = (data: Uint8Array | null): number[] | null => (data === null ? null : [...data]);
 
