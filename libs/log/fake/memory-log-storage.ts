@@ -38,7 +38,8 @@ export class MemoryLogStorage {
   readonly #now: () => number;
   readonly #topics = new Map<string, MemoryTopic>();
   readonly #groups = new Map<string, MemoryGroup>();
-  readonly #waiting = new Set<() => void>();
+  /** The partition that each waiting reader follows, by the function that wakes it. */
+  readonly #waiting = new Map<() => void, MemoryPartition>();
 
   /** @param now the clock for append times, in Unix ms */
   constructor(now: () => number = Date.now) {
@@ -76,7 +77,7 @@ export class MemoryLogStorage {
   append(records: readonly OutgoingRecord[]): Position[] {
     for (const record of records) this.#check(record);
     const positions = records.map((record) => this.#appendOne(record));
-    this.#wake();
+    this.#wake(positions);
     return positions;
   }
 
@@ -114,8 +115,8 @@ export class MemoryLogStorage {
     }
   }
 
-  /** Resolves at the next append, or when the signal aborts. */
-  changed(signal: AbortSignal): Promise<void> {
+  /** Resolves at the next append to a partition, or when the signal aborts. */
+  changed(partition: MemoryPartition, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return Promise.resolve();
     return new Promise((resolve) => {
       const wake = (): void => {
@@ -123,7 +124,7 @@ export class MemoryLogStorage {
         signal.removeEventListener('abort', wake);
         resolve();
       };
-      this.#waiting.add(wake);
+      this.#waiting.set(wake, partition);
       signal.addEventListener('abort', wake, { once: true });
     });
   }
@@ -150,16 +151,26 @@ export class MemoryLogStorage {
     return { topic, partition, offset };
   }
 
-  #wake(): void {
-    for (const wake of [...this.#waiting]) wake();
+  #wake(positions: readonly Position[]): void {
+    const grown = new Set(positions.map(({ topic, partition }) => this.partition(topic, partition)));
+    this.#waiting.forEach((partition, wake) => {
+      if (grown.has(partition)) wake();
+    });
   }
 }
 
 function compact(records: LogRecord[], key: Uint8Array): void {
-  const older = records.findIndex((record) => record.key !== null && Buffer.compare(record.key, key) === 0);
+  const older = records.findIndex((record) => record.key !== null && isSameKey(record.key, key));
   if (older !== -1) records.splice(older, 1);
 }
 
+/** Keys mostly differ near their end, and a call to `Buffer.compare` costs more than finding that. */
+function isSameKey(one: Uint8Array, other: Uint8Array): boolean {
+  if (one.length !== other.length) return false;
+  for (let at = one.length - 1; at >= 0; at--) if (one[at] !== other[at]) return false;
+  return true;
+}
+
 function copy(data: Uint8Array | null): Uint8Array | null {
-  return data === null ? null : Uint8Array.from(data);
+  return data === null ? null : new Uint8Array(data);
 }

@@ -48,17 +48,19 @@ export class MemoryLog implements Log {
     const { signal = this.#closing.signal } = request;
     let { until = Infinity } = request;
     const source = this.#storage.partition(request.topic, request.partition);
-    const stopSignal = AbortSignal.any([signal, this.#closing.signal]);
+    // A combined signal costs more than a short read, so only a reader that has to wait gets one.
+    let stopSignal: AbortSignal | undefined;
     let next = request.from;
-    while (next < until && !stopSignal.aborted) {
+    while (next < until && !signal.aborted && !this.#closing.signal.aborted) {
       until = endOfRead(request, source.end);
       const from = Math.max(next, source.start);
       if (from >= Math.min(until, source.end)) {
         if (from >= until) return;
-        await this.#storage.changed(stopSignal);
+        stopSignal ??= AbortSignal.any([signal, this.#closing.signal]);
+        await this.#storage.changed(source, stopSignal);
         continue;
       }
-      const batch = readBatch(source, next, { ...request, until });
+      const batch = readBatch(source, next, until, request);
       next = batch.nextOffset;
       if (batch.records.length > 0) yield batch;
       await new Promise(setImmediate);
@@ -156,9 +158,14 @@ export class MemoryLog implements Log {
   }
 }
 
-function readBatch({ records, start, end }: MemoryPartition, next: number, request: ReadRequest): RecordBatch {
-  const { topic, partition, until = Infinity } = request;
-  const { records: selected, nextOffset } = takeRecords(records, Math.max(next, start), request);
+function readBatch(
+  { records, start, end }: MemoryPartition,
+  next: number,
+  until: number,
+  request: ReadRequest,
+): RecordBatch {
+  const { topic, partition, maxBatchBytes = DEFAULT_BATCH_BYTES } = request;
+  const { records: selected, nextOffset } = takeRecords(records, Math.max(next, start), until, maxBatchBytes);
   const lost = start > next ? { lostFrom: next } : {};
   return { topic, partition, records: selected, nextOffset: Math.min(nextOffset, end, until), end, ...lost };
 }
@@ -166,7 +173,8 @@ function readBatch({ records, start, end }: MemoryPartition, next: number, reque
 function takeRecords(
   all: readonly LogRecord[],
   from: number,
-  { until = Infinity, maxBatchBytes = DEFAULT_BATCH_BYTES }: ReadRequest,
+  until: number,
+  maxBatchBytes: number,
 ): { records: LogRecord[]; nextOffset: number } {
   const records: LogRecord[] = [];
   let bytes = 0;

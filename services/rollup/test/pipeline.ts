@@ -1,7 +1,6 @@
 import { groupsOf } from '@tandem/aggregates/test/stream/run-aggregation';
 import type { Claim, JoinRequest, Membership, ReadRequest } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import type { Label } from '@tandem/prometheus/series';
 import { labelsKey } from '@tandem/promql';
 import { encodeLoss, encodeWatermark, isBody } from '@tandem/records';
 import { decode, decompress, type SeriesInput } from '@tandem/remote-write';
@@ -11,6 +10,7 @@ import { readRuleFile } from '@tandem/rules/files';
 import { lastTick, type PlannedGroup } from '@tandem/rules/groups';
 import { levelAt, slowestOf } from '@tandem/rules/lanes';
 import { planGroups } from '@tandem/rules/planning';
+import { entryOf } from '@tandem/runtime/maps';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
 
@@ -33,6 +33,8 @@ const TOPICS = {
   windowIndex: 'window-index',
   layout: 'layout',
 };
+
+const NEVER_ABORTED = new AbortController().signal;
 
 export const SETTINGS: RollupSettings = {
   topics: TOPICS,
@@ -175,13 +177,13 @@ export class Pipeline {
 
   /** Returns each merge partition's last ticks by group id. */
   async progress(): Promise<readonly ReadonlyMap<string, number>[]> {
-    const all = await readCheckpoints(this.#writer, { topic: TOPICS.rollups, signal: new AbortController().signal });
+    const all = await readCheckpoints(this.#writer, { topic: TOPICS.rollups, signal: NEVER_ABORTED });
     return all.map(({ positions }) => new Map(Array.from(positions, ([id, position]) => [id, slowestOf(position)])));
   }
 
   /** Waits until all merge partitions have recorded every group up to a watermark. */
   async untilRecorded(watermarkMs: number): Promise<void> {
-    const source = { topic: TOPICS.rollups, signal: new AbortController().signal };
+    const source = { topic: TOPICS.rollups, signal: NEVER_ABORTED };
     const isRecorded = async (): Promise<boolean> => {
       const progress = await readCommonPositions(this.#writer, source);
       return this.groups.every(
@@ -190,7 +192,21 @@ export class Pipeline {
           lastTick(planned, watermarkMs - planned.group.queryOffsetMs),
       );
     };
-    await until(isRecorded, { what: `the evaluations up to ${watermarkMs}`, intervalMs: 2 });
+    await this.untilInRollups(`the evaluations up to ${watermarkMs}`, isRecorded);
+  }
+
+  /** Waits for a condition that depends only on `rollups`. It is checked again only when that topic has grown. */
+  async untilInRollups(what: string, holds: () => Promise<boolean>): Promise<void> {
+    let checked = -1;
+    const hasComeTrue = async (): Promise<boolean> => {
+      let written = 0;
+      for (let at = 0; at < PARTITIONS; at++) written += this.storage.partition(TOPICS.rollups, at).end;
+      if (written === checked) return false;
+      const isTrue = await holds();
+      checked = written;
+      return isTrue;
+    };
+    await until(hasComeTrue, { what, intervalMs: 2 });
   }
 
   recorded(isWanted = isBody): RecordedValues {
@@ -198,12 +214,7 @@ export class Pipeline {
     for (let partition = 0; partition < PARTITIONS; partition++) {
       for (const { value, headers } of this.storage.partition(TOPICS.rollups, partition).records) {
         if (value === null || !isWanted(headers)) continue;
-        const inflated = decompress(value, 1 << 24);
-        const body = inflated.ok ? decode('v1', inflated.data) : inflated;
-        if (!body.ok) throw new Error(body.problem.message);
-        for (const { labels, samples } of body.series) {
-          for (const sample of samples) note(values, labels, sample);
-        }
+        for (const result of resultsIn(value)) entryOf(values, result.key, () => []).push(result.value);
       }
     }
     return values;
@@ -257,11 +268,27 @@ function aborted(signal: AbortSignal): Promise<void> {
   });
 }
 
-function note(
-  values: Map<string, (number | 'stale')[]>,
-  labels: readonly Label[],
-  { timestampMs, value, stale }: { readonly timestampMs: number; readonly value: number; readonly stale: boolean },
-): void {
-  const key = `${(timestampMs - START_MS) / MINUTE} ${labelsKey(labels).replaceAll('\xff', ' ')}`;
-  values.set(key, [...(values.get(key) ?? []), stale ? 'stale' : value]);
+interface RecordedResult {
+  /** The minute and the labels. */
+  readonly key: string;
+  readonly value: number | 'stale';
+}
+
+/** Tests poll all results, so each record is decoded only once. */
+const decoded = new WeakMap<Uint8Array, readonly RecordedResult[]>();
+
+function resultsIn(block: Uint8Array): readonly RecordedResult[] {
+  const known = decoded.get(block);
+  if (known !== undefined) return known;
+  const inflated = decompress(block, 1 << 24);
+  const body = inflated.ok ? decode('v1', inflated.data) : inflated;
+  if (!body.ok) throw new Error(body.problem.message);
+  const results = body.series.flatMap(({ labels, samples }) =>
+    samples.map(({ timestampMs, value, stale }): RecordedResult => ({
+      key: `${(timestampMs - START_MS) / MINUTE} ${labelsKey(labels).replaceAll('\xff', ' ')}`,
+      value: stale ? 'stale' : value,
+    })),
+  );
+  decoded.set(block, results);
+  return results;
 }

@@ -12,6 +12,8 @@ interface Point {
   readonly histogram?: FloatHistogram;
 }
 
+type Valued = Point & { readonly value: number };
+
 interface Stored {
   readonly labels: Labels;
   readonly points: Point[];
@@ -61,12 +63,12 @@ export class QueryStore {
   }
 
   /** An instant selector. */
-  at(name: string, timeMs: number): readonly (Point & { readonly labels: Labels; readonly value: number })[] {
+  at(name: string, timeMs: number): readonly (Valued & { readonly labels: Labels })[] {
     return this.select(name).flatMap(({ labels, points }) => {
-      const last = points.findLast((point) => point.timeMs <= timeMs);
+      const last = points[countUpTo(points, timeMs) - 1];
       return last?.value === undefined || last.timeMs <= timeMs - LOOKBACK_MS
         ? []
-        : { ...last, labels, value: last.value };
+        : { labels, ...last, value: last.value };
     });
   }
 
@@ -90,10 +92,22 @@ function sumOf(values: readonly number[]): number | undefined {
   return values.length === 0 ? undefined : values.reduce((a, b) => a + b);
 }
 
-function within(points: readonly Point[], fromMs: number, toMs: number): { timeMs: number; value: number }[] {
-  return points.flatMap(({ timeMs, value }) =>
-    value !== undefined && timeMs > fromMs && timeMs <= toMs ? { timeMs, value } : [],
-  );
+function within(points: readonly Point[], fromMs: number, toMs: number): readonly Valued[] {
+  return points
+    .slice(countUpTo(points, fromMs), countUpTo(points, toMs))
+    .filter((point): point is Valued => point.value !== undefined);
+}
+
+/** Counts the points at or before a time by binary search. */
+function countUpTo(points: readonly Point[], timeMs: number): number {
+  let low = 0;
+  let high = points.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((points[middle]?.timeMs ?? Infinity) <= timeMs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 function growthOf(points: readonly { readonly value: number }[]): number {

@@ -42,7 +42,7 @@ export class Store {
 
   async send(request: WriteRequest): Promise<WriteOutcome> {
     const { signal = new AbortController().signal } = request;
-    const received = { ...request, samples: samplesIn(request.protocol, request.body), atMs: Date.now() };
+    const received = { atMs: Date.now(), ...request, samples: samplesIn(request.protocol, request.body) };
     this.requests.push(received);
     this.maxInFlight = Math.max(this.maxInFlight, ++this.#inFlight);
     const delayMs = this.delayMs(received);

@@ -62,7 +62,7 @@ class Installation extends Pipeline {
     await feed(this, minute, { default: [load, [{ __name__: 'up', cluster: 'c' }, 1]] });
     const isRecorded = async (): Promise<boolean> =>
       (await this.progress()).every((groups) => Math.max(...groups.values()) === timeMs);
-    if (minute > 0) await until(isRecorded, { what: `minute ${minute}`, intervalMs: 2 });
+    if (minute > 0) await this.untilInRollups(`minute ${minute}`, isRecorded);
     if (minute > 0 && (minute < EDITED_AT || minute > EDITED_AT + 3)) await this.untilRecorded(timeMs);
     for (const snapshot of snapshotsIn(this)) {
       const text = JSON.stringify(snapshot);
