@@ -132,6 +132,7 @@ async function compareFleet(cutMs: number, earlier: string | undefined): Promise
   const entries = readJournal(file);
   const outcome = fleetOutcomeOf(entries);
   for (const finding of outcome.findings) fail(`fleet: ${finding}\n`);
+  outcome.excuses.print('the fleet');
   await printReport(fleetReport(entries, outcome));
 }
 
@@ -141,6 +142,7 @@ async function soak(): Promise<void> {
   const run = await runSoak(file, report);
   const outcome = soakOutcomeOf(run);
   for (const finding of outcome.findings) fail(`soak: ${finding}\n`);
+  outcome.excuses.print('the soak');
   await printReport(soakReport(run, outcome));
 }
 
@@ -153,6 +155,10 @@ async function compareInstallation(script: string | undefined): Promise<void> {
   for (const finding of rules.findings) fail(`installation: ${finding}\n`);
   const reduced = judgeReduced(run);
   for (const finding of reduced.findings) fail(`installation: reduced store: ${finding}\n`);
+  outcome.excuses.print('the installation');
+  failover.excuses.print('the failover');
+  rules.excuses.print('the rules');
+  reduced.excuses.print('the reduced store');
   const isThisBuild = script === undefined;
   writeSamples(run, isThisBuild);
   await printReport(installationReport(run, { outcome, failover, rules, reduced }, isThisBuild));

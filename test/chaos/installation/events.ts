@@ -29,6 +29,9 @@ export interface PastEvent extends Span {
 export const ELECTED_KILLED = 'the elected replica is killed, until the plain way has failed over';
 export const TANDEM_KILLED = 'Tandem is killed and started again';
 
+/** The most time that a killed Tandem gets to come back. */
+const RESTART_MS = 10_000;
+
 const UNREACHABLE: readonly Page[] = ['app', 'cadvisor', 'cloud', 'clocks', 'self', 'database'];
 const RELOADED: readonly Rollout[] = ['reload-standby-first', 'reload-elected-first'];
 const ALL_RESTARTED: readonly Rollout[] = [...RELOADED, 'restart-standby-first', 'restart-elected-first'];
@@ -81,6 +84,12 @@ export async function playEvents(stage: Stage, report: (name: string) => void): 
     await delay(steps * stage.world.plan.stepMs);
   }
   return past;
+}
+
+/** Returns the time for which a killed Tandem is excused. A slow start does not prolong it. */
+export function outageOf(events: readonly PastEvent[]): Span | undefined {
+  const kill = events.find(({ name }) => name === TANDEM_KILLED);
+  return kill && { fromMs: kill.fromMs, toMs: Math.min(kill.toMs, kill.fromMs + RESTART_MS) };
 }
 
 function ofPairs(act: (pair: Pair, stage: Stage) => Promise<unknown>): Event['act'] {

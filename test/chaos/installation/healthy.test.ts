@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
+import { Excuses } from '../../harness/judge/excuses.ts';
 import { type Arrivals, record } from './arrivals.ts';
 import { compareHealthyPhase } from './healthy.ts';
 import { PROD, SHORT_PLAN } from './plan.ts';
@@ -8,6 +9,7 @@ import { PROD, SHORT_PLAN } from './plan.ts';
 type Point = readonly [second: number, value: number | 'stale'];
 
 const SCRAPES = Array.from({ length: 20 }, (_, scrape): Point => [3 * scrape, 1]);
+const OF_STANDBY = SCRAPES.map(([second]): Point => [second + 1, 1]);
 
 function arrivalsOf(byName: Readonly<Record<string, readonly Point[]>>): Arrivals {
   const arrivals: Arrivals = new Map();
@@ -22,13 +24,19 @@ function arrivalsOf(byName: Readonly<Record<string, readonly Point[]>>): Arrival
 }
 
 /** The plain way has {@link SCRAPES}, and the healthy phase ends at 50 s. */
-function differences(inTandem: readonly Point[], up: readonly Point[] = SCRAPES): string[] {
-  const phase = compareHealthyPhase({
-    plan: { ...SHORT_PLAN, clusters: [PROD], intervalMs: 3000, batchMs: 1000, slackMs: 1000 },
-    healthyUntilMs: 50_000,
-    sent: new Map([['prod/a', arrivalsOf({ up, load: SCRAPES })]]),
-    stored: { plain: arrivalsOf({ load: SCRAPES }), tandem: arrivalsOf({ load: inTandem }) },
-  });
+function differences(inTandem: readonly Point[], up: readonly Point[] = SCRAPES, excuses = new Excuses()): string[] {
+  const phase = compareHealthyPhase(
+    {
+      plan: { ...SHORT_PLAN, clusters: [PROD] },
+      healthyUntilMs: 50_000,
+      sent: new Map([
+        ['prod/a', arrivalsOf({ up, load: SCRAPES })],
+        ['prod/b', arrivalsOf({ load: OF_STANDBY })],
+      ]),
+      stored: { plain: arrivalsOf({ load: SCRAPES }), tandem: arrivalsOf({ load: inTandem }) },
+    },
+    excuses,
+  );
   return phase.differences.map(({ onlyIn, sample }) => `${sample.timestampMs / 1000} in ${onlyIn}`);
 }
 
@@ -49,5 +57,14 @@ describe('the comparison of the healthy phase', () => {
     ['skipped', SCRAPES.toSpliced(2, 1)],
   ])('excuses a fill where the elected replica %s a scrape, and no other', (_, up) => {
     expect(differences([...SCRAPES, [7, 1], [31, 1]], up)).toEqual(['31 in tandem']);
+  });
+
+  test("lets only the standby's scrape replace one around a hiccup, and counts that", () => {
+    const up = SCRAPES.with(2, [6, 0]);
+    expect(differences(SCRAPES.toSpliced(3, 1), up)).toEqual(['9 in plain']);
+    expect(differences([...SCRAPES, [8, 1]], up)).toEqual(['8 in tandem']);
+    const excuses = new Excuses();
+    expect(differences(SCRAPES.with(3, [10, 1]), up, excuses)).toEqual([]);
+    expect(excuses.lines).toEqual([expect.stringMatching(/^2 × .* a standby stood in/u)]);
   });
 });

@@ -1,8 +1,9 @@
 // While nothing fails, Tandem's store gets exactly the samples and markers that the plain way's gets.
 import type { Span } from '../../harness/data/samples.ts';
-import type { Arrival, Arrivals } from './arrivals.ts';
+import type { Excuses } from '../../harness/judge/excuses.ts';
+import type { Arrival, Arrivals, ArrivedSeries } from './arrivals.ts';
 import type { Run } from './run.ts';
-import type { Way } from './plan.ts';
+import type { Plan, Way } from './plan.ts';
 
 export interface Difference {
   readonly series: string;
@@ -13,19 +14,20 @@ export interface Difference {
 export interface HealthyPhase {
   /** The plain way's samples and markers that were looked up in Tandem's store. */
   readonly compared: number;
-  /** Those that arrived around a hiccup of their sender, and were left out. */
+  /** Those that a standby's scrape has replaced around a hiccup of their sender. */
   readonly excused: number;
   readonly differences: readonly Difference[];
 }
 
 type Seen = Pick<Run, 'plan' | 'healthyUntilMs' | 'sent' | 'stored'>;
 
-export function compareHealthyPhase(run: Seen): HealthyPhase {
+export function compareHealthyPhase(run: Seen, excuses: Excuses): HealthyPhase {
   const { plan, stored, sent, healthyUntilMs } = run;
   const elected = plan.clusters.flatMap(({ name, replicas }) => {
-    const [replica = ''] = Object.keys(replicas);
+    const [replica = '', standbyName = ''] = Object.keys(replicas);
     const arrivals = sent.get(`${name}/${replica}`);
-    return arrivals === undefined ? [] : [{ name, replica, arrivals, hiccups: hiccupsOf(arrivals, run) }];
+    const standby = sent.get(`${name}/${standbyName}`);
+    return arrivals === undefined ? [] : [{ name, replica, arrivals, standby, hiccups: hiccupsOf(arrivals, run) }];
   });
   const differences: Difference[] = [];
   let compared = 0;
@@ -40,20 +42,54 @@ export function compareHealthyPhase(run: Seen): HealthyPhase {
         elected.find(({ arrivals }) => arrivals.has(series)) ?? elected.find(({ name }) => name === labels['cluster']);
       // Guests have an election of their own where the cluster that they name has other replicas than their sender.
       const named = plan.clusters.find(({ name }) => name === labels['cluster']);
-      if (sender !== undefined && named !== undefined && !(sender.replica in named.replicas)) continue;
+      const isGuest = sender !== undefined && named !== undefined && !(sender.replica in named.replicas);
       // A series without an `up` of its job can suffer from any hiccup of its sender.
       const hiccups = sender?.hiccups.get(labels['job'] ?? '') ?? [...(sender?.hiccups.values() ?? [])].flat();
       for (const sample of samples.filter(({ arrivedAtMs }) => arrivedAtMs < healthyUntilMs)) {
-        const isExcused = hiccups.some(
-          ({ fromMs, toMs }) => sample.arrivedAtMs >= fromMs && sample.arrivedAtMs <= toMs,
-        );
+        if (theirs.has(identityOf(sample))) {
+          if (onlyIn === 'plain') compared++;
+          continue;
+        }
+        const difference = { series, onlyIn, sample };
+        const mayDiffer =
+          isGuest || hiccups.some(({ fromMs, toMs }) => sample.arrivedAtMs >= fromMs && sample.arrivedAtMs <= toMs);
+        const isExcused = mayDiffer && sender?.standby !== undefined && isDueToStandby(run, difference, sender.standby);
+        if (!isExcused) differences.push(difference);
+        else if (isGuest) excuses.add("a sample of a guest's other replica");
+        else excuses.add('a sample in which the stores differ because a standby stood in for a slow sender');
         if (onlyIn === 'plain' && isExcused) excused++;
         else if (onlyIn === 'plain') compared++;
-        if (!isExcused && !theirs.has(identityOf(sample))) differences.push({ series, onlyIn, sample });
       }
     }
   }
   return { compared, excused, differences };
+}
+
+/** A standby's scrape may fill or replace one of the elected replica. Nothing may be made up, or lost without that. */
+function isDueToStandby({ plan, stored }: Seen, { series, onlyIn, sample }: Difference, standby: Arrivals): boolean {
+  // The scrapes of two replicas can have different series, so a change between them adds and spares markers.
+  if (sample.stale) return true;
+  if (has(standby, series, sample)) return onlyIn === 'tandem';
+  if (onlyIn === 'tandem') return false;
+  const labels = stored.plain.get(series)?.labels ?? {};
+  const isOfTarget = (other: ArrivedSeries): boolean =>
+    ['cluster', 'job', 'instance'].every((name) => other.labels[name] === labels[name]);
+  const nearMs = 1.5 * intervalOf(plan, labels['job'] ?? '');
+  const isNear = ({ timestampMs, stale }: Arrival): boolean =>
+    !stale && Math.abs(timestampMs - sample.timestampMs) <= nearMs;
+  return [...standby].some(
+    ([key, other]) => isOfTarget(other) && other.samples.some((each) => isNear(each) && has(stored.tandem, key, each)),
+  );
+}
+
+function has(arrivals: Arrivals, series: string, { timestampMs, value }: Arrival): boolean {
+  const samples = arrivals.get(series)?.samples ?? [];
+  return samples.some((each) => each.timestampMs === timestampMs && Object.is(each.value, value));
+}
+
+function intervalOf({ intervalMs, otherIntervalsMs: [fast, slow, rare] }: Plan, job: string): number {
+  const intervalsMs: Readonly<Record<string, number>> = { fast, slow, rare };
+  return intervalsMs[job] ?? intervalMs;
 }
 
 function identityOf({ timestampMs, value, stale }: Arrival): string {
@@ -62,13 +98,11 @@ function identityOf({ timestampMs, value, stale }: Arrival): string {
 
 /** On an overloaded machine a sender can fail, skip or delay a scrape. Returns by job when it was thus not healthy. */
 function hiccupsOf(arrivals: Arrivals, { plan, healthyUntilMs }: Seen): Map<string, Span[]> {
-  const [fast, slow, rare] = plan.otherIntervalsMs;
-  const intervalsMs: Readonly<Record<string, number>> = { fast, slow, rare };
   const byJob = new Map<string, Span[]>();
   for (const { labels, samples } of arrivals.values()) {
     const { __name__: name, job = '' } = labels;
     if (name !== 'up') continue;
-    const intervalMs = intervalsMs[job] ?? plan.intervalMs;
+    const intervalMs = intervalOf(plan, job);
     const hiccups = samples.flatMap(({ timestampMs, arrivedAtMs, value, stale }, at): Span[] => {
       const previousMs = samples[at - 1]?.timestampMs ?? timestampMs;
       // A pod that ends fails its last scrape, on any machine.

@@ -3,8 +3,7 @@ import { alertmanager34, blackboxExporter, nodeExporter, prometheus3, pushgatewa
 import { requires } from '@tandem/testing/suites';
 
 import { cleanUpOpenRuns } from '../../harness/stage/cleanup.ts';
-import { judge } from './judge.ts';
-import { judgeRules } from './judge-rules.ts';
+import { judgeInGate } from './judge-in-gate.ts';
 import { SHORT_PLAN } from './plan.ts';
 import { runInstallation, secondsOf } from './run.ts';
 
@@ -25,12 +24,11 @@ afterAll(cleanUpOpenRuns);
 describeWith('an ordinary installation', () => {
   test("has no wrong answer, recorded value or page where an HA tracker's is right, through restarts, kills and rollouts", async () => {
     const run = await runInstallation(SHORT_PLAN);
-    // Live answers and the delay of pages depend on how busy the machine is, so only the long run judges them.
-    const ofRules = judgeRules(run, false).findings.map((text) => ({ text, samples: [] }));
-    const findings = [...judge(run, ['afterwards']).findings, ...ofRules];
+    const { findings, excuses } = judgeInGate(run);
+    excuses.print('the installation');
     const timeline = run.events.map(({ fromMs, name }) => `${secondsOf(fromMs, run.originMs)} s: ${name}`);
     const shown = findings.slice(0, SHOWN).flatMap(({ text, samples }) => [text, ...samples]);
     const story = findings.length === 0 ? [] : [`${findings.length} findings`, ...timeline, ...shown];
     expect(story.join('\n')).toBe('');
-  }, 600_000);
+  }, 780_000);
 });

@@ -1,8 +1,10 @@
 // Judges recorded values by the store's own raw series, and pages by the truth and by those of the plain way.
-import { TANDEM_KILLED } from './events.ts';
+import { Excuses } from '../../harness/judge/excuses.ts';
+import { outageOf } from './events.ts';
+import { type Alert, alertsOf, isMissedAtStart, missingPagesOf, owedPagesOf } from './owed-pages.ts';
 import type { Page } from './pager.ts';
-import { isRight } from './recordings.ts';
-import { PERIOD, periodicAlertsOf, periodSecondsOf, recordingRulesOf } from './rules.ts';
+import { clustersOf, isRight } from './recordings.ts';
+import { periodicAlertsOf, periodSecondsOf, recordingRulesOf } from './rules.ts';
 import { type Run, secondsOf } from './run.ts';
 import type { Way } from './plan.ts';
 import { World } from './world.ts';
@@ -10,41 +12,41 @@ import { World } from './world.ts';
 /** How much later than the plain way's a page may be. */
 export const LATER_MS = 15_000;
 
-type Seen = Pick<
-  Run,
-  'plan' | 'originMs' | 'beganMs' | 'healthyUntilMs' | 'endedMs' | 'events' | 'recordings' | 'pages'
->;
+type Seen = Pick<Run, 'plan' | 'originMs' | 'beganMs' | 'endedMs' | 'events' | 'recordings' | 'pages'>;
 
 export interface RulesOutcome {
   readonly evaluations: Readonly<Record<Way, { readonly compared: number; readonly wrong: number }>>;
   /** How much later each of Tandem's pages came. */
   readonly delaysMs: readonly number[];
   readonly findings: readonly string[];
+  readonly excuses: Excuses;
 }
 
-/** @param isTimed whether the machine is idle enough for a late page to be a fault */
+/** @param isTimed whether the machine is idle enough for a late page to be a fault. A missing one always is. */
 export function judgeRules(run: Seen, isTimed: boolean): RulesOutcome {
   const countOf = (way: Way): RulesOutcome['evaluations'][Way] => {
     const own = run.recordings.filter((each) => each.way === way);
     return { compared: own.length, wrong: own.filter((each) => !isRight(each)).length };
   };
-  const alerts = alertsOf(run);
+  const alerts = alertsOf(run.pages);
   const delays = alerts.flatMap((alert) => delaysOf(run, alert));
   const late = delays.filter(({ laterMs }) => laterMs > LATER_MS);
-  // What fires and resolves while a busy machine stalls pages nobody.
-  const hasStalled = !isTimed && late.length > 0;
+  const excuses = new Excuses();
+  if (!isTimed) excuses.add(`a page over ${LATER_MS / 1000} s late on a busy machine`, late.length);
+  excuses.add('a page that waited for a killed Tandem', delays.filter(({ hasWaited }) => hasWaited).length);
+  excuses.add('an alert that began before all senders ran', alerts.filter((each) => isMissedAtStart(run, each)).length);
   const findings = [
     ...recordingFindings(run),
     ...alerts.flatMap((alert) => falsePagesOf(run, alert)),
-    ...(hasStalled ? [] : alerts).flatMap((alert) => missingPagesOf(run, alert, alerts, isTimed)),
+    ...alerts.flatMap((alert) => lostPagesOf(run, alert)),
     ...(isTimed ? late : []).map(({ what, laterMs }) => `${what} came ${laterMs} ms after the plain way's page`),
     ...silentAlertsOf(run, alerts),
   ];
   const evaluations = { tandem: countOf('tandem'), plain: countOf('plain') };
-  return { evaluations, delaysMs: delays.map(({ laterMs }) => laterMs), findings };
+  return { evaluations, delaysMs: delays.map(({ laterMs }) => laterMs), findings, excuses };
 }
 
-function recordingFindings({ plan, recordings, originMs, healthyUntilMs }: Seen): string[] {
+function recordingFindings({ plan, recordings, originMs, endedMs }: Seen): string[] {
   const own = recordings.filter(({ way }) => way === 'tandem');
   const wrong = own
     .filter((each) => !isRight(each))
@@ -52,30 +54,13 @@ function recordingFindings({ plan, recordings, originMs, healthyUntilMs }: Seen)
       const values = `${JSON.stringify(recorded)}, and the raw series give ${JSON.stringify(computed)}`;
       return `${rule}{${cluster}} at ${secondsOf(atMs, originMs)} s is ${values}`;
     });
-  const stopped = recordingRulesOf(plan).filter(
-    ({ record }) => !own.some(({ rule, atMs }) => rule === record && atMs > healthyUntilMs),
+  const last = own.filter(({ atMs }) => atMs >= endedMs - plan.intervalMs);
+  const stopped = recordingRulesOf(plan).flatMap(({ record, expr }) =>
+    clustersOf(plan, expr)
+      .filter((name) => !last.some(({ rule, cluster }) => rule === record && cluster === name))
+      .map((name) => `${record}{${name}} has no result at the end of the run`),
   );
-  return [...wrong, ...stopped.map(({ record }) => `${record} has no result after the healthy phase`)];
-}
-
-/** The pages of one alert. */
-interface Alert extends Readonly<Record<Way, readonly Page[]>> {
-  /** Its labels but the period. */
-  readonly name: string;
-  /** It is NaN for an alert that must never fire. */
-  readonly period: number;
-}
-
-function alertsOf({ pages }: Seen): Alert[] {
-  const alerts = new Map<string, Alert>();
-  for (const page of pages) {
-    const { alertname = '', cluster = '', [PERIOD]: period } = page.labels;
-    const name = `${alertname}{${cluster}}`;
-    const key = `${name} ${period ?? ''}`;
-    const known = alerts.get(key) ?? { name, period: Number(period), tandem: [], plain: [] };
-    alerts.set(key, { ...known, [page.way]: [...known[page.way], page] });
-  }
-  return [...alerts.values()];
+  return [...wrong, ...stopped];
 }
 
 function describe({ originMs }: Seen, { name, period }: Alert, { status, atMs }: Page): string {
@@ -93,41 +78,32 @@ function falsePagesOf(run: Seen, alert: Alert): string[] {
   });
 }
 
-/** Returns the plain way's first page that it fires, and its last that it has resolved, unless it fires again. */
-function plainPagesOf({ beganMs }: Seen, { plain, period }: Alert): Page[] {
-  const [first] = plain;
-  const last = plain.at(-1);
-  // What fires while the senders start may be over before Tandem has elected them.
-  if (first === undefined || first.atMs < beganMs || Number.isNaN(period)) return [];
-  return last?.status === 'resolved' ? [first, last] : [first];
+function lostPagesOf(run: Seen, alert: Alert): string[] {
+  return missingPagesOf(run, alert).map(
+    (page) => `the plain way's ${describe(run, alert, page)} never came from Tandem`,
+  );
 }
 
-function missingPagesOf(run: Seen, alert: Alert, all: readonly Alert[], isTimed: boolean): string[] {
-  // An alert resolves when the next one begins, whose page may overtake that.
-  const hasGoneOn = (periods: number): boolean =>
-    all.some(
-      ({ name, period, tandem }) => name === alert.name && period >= alert.period + periods && tandem.length > 0,
-    );
-  return plainPagesOf(run, alert).flatMap((page, index) => {
-    const isDue = hasGoneOn(index + 1) || (isTimed && dueFrom(run, page) + LATER_MS < run.endedMs);
-    const isPaged = alert.tandem.some(({ status }) => status === page.status);
-    return isDue && !isPaged ? `the plain way's ${describe(run, alert, page)} never came from Tandem` : [];
-  });
+interface PageDelay {
+  readonly what: string;
+  readonly laterMs: number;
+  /** Whether the delay counts from the end of Tandem's outage. */
+  readonly hasWaited: boolean;
 }
 
-function delaysOf(run: Seen, alert: Alert): { readonly what: string; readonly laterMs: number }[] {
-  return plainPagesOf(run, alert).flatMap((theirs) => {
+function delaysOf(run: Seen, alert: Alert): PageDelay[] {
+  return owedPagesOf(run, alert).flatMap((theirs) => {
     const ours = alert.tandem.find(({ status }) => status === theirs.status);
-    return ours === undefined ? [] : { what: describe(run, alert, ours), laterMs: ours.atMs - dueFrom(run, theirs) };
+    if (ours === undefined || theirs.atMs < run.beganMs) return [];
+    const dueMs = dueFrom(run, theirs);
+    return { what: describe(run, alert, ours), laterMs: ours.atMs - dueMs, hasWaited: dueMs > theirs.atMs };
   });
 }
 
 /** A Tandem that is killed pages once it is back. */
 function dueFrom({ events }: Seen, { atMs }: Page): number {
-  const outage = events.find(
-    ({ name, fromMs, toMs }) => name === TANDEM_KILLED && fromMs < atMs + LATER_MS && atMs < toMs,
-  );
-  return outage?.toMs ?? atMs;
+  const outage = outageOf(events);
+  return outage !== undefined && outage.fromMs < atMs + LATER_MS ? Math.max(atMs, outage.toMs) : atMs;
 }
 
 /** The comparison is worth nothing unless both ways have paged and resolved each kind of alert. */

@@ -1,13 +1,15 @@
 // The judge knows the truth and the plain way, and nothing about how Tandem decides.
 import type { Span } from '../../harness/data/samples.ts';
 import { compareAnswers, type Comparison, type Vector, type WrongAnswer } from '../../harness/judge/answers.ts';
+import { Excuses } from '../../harness/judge/excuses.ts';
 import type { Arrival, ArrivedSeries } from './arrivals.ts';
 import { queryFor, STEP_MS } from './ask.ts';
-import { ELECTED_KILLED, TANDEM_KILLED } from './events.ts';
+import { ELECTED_KILLED, outageOf } from './events.ts';
 import { compareHealthyPhase, type HealthyPhase } from './healthy.ts';
 import { isPair } from './plan.ts';
 import { type Question, questionsOf } from './questions.ts';
 import { type Asked, type Run, secondsOf, type When } from './run.ts';
+import { scrapeFaultsOf } from './scrapes.ts';
 import { World } from './world.ts';
 
 export interface Finding {
@@ -24,9 +26,10 @@ export interface Verdict extends Comparison {
 export interface Outcome {
   readonly healthy: HealthyPhase;
   readonly verdicts: readonly Verdict[];
-  /** The times that samples without a replica label took from the sender to Tandem's store. */
+  /** The times that samples without a replica label took from the sender to Tandem's store. They are only reported. */
   readonly transits: readonly Span[];
   readonly findings: readonly Finding[];
+  readonly excuses: Excuses;
 }
 
 const SERIES_PER_FINDING = 4;
@@ -34,10 +37,10 @@ const SERIES_PER_FINDING = 4;
 const SEAM_INTERVALS = 1.5;
 
 export function judge(run: Run, whens: readonly When[] = ['live', 'afterwards']): Outcome {
-  const healthy = compareHealthyPhase(run);
-  const findings = healthyFindings(run, healthy);
-  const transits = transitsOf(run);
-  const slackLiveMs = liveSlack(run, transits);
+  const excuses = new Excuses();
+  const healthy = compareHealthyPhase(run, excuses);
+  const findings = [...healthyFindings(run, healthy), ...scrapeFindings(run, excuses)];
+  const slackLiveMs = liveSlack(run);
   const verdicts: Verdict[] = [];
   for (const question of questionsOf(new World(run.plan, run.originMs)).map(withCachedTruth)) {
     for (const when of whens) {
@@ -46,13 +49,14 @@ export function judge(run: Run, whens: readonly When[] = ['live', 'afterwards'])
         const comparison = compare(run, question, asked, when, when === 'live' ? slackLiveMs : () => run.plan.slackMs);
         verdicts.push({ topic: question.topic, when, ...comparison });
         findings.push(...answerFindings(run, asked, when, comparison.worse));
+        excuses.addAll(comparison.excuses);
         binding += comparison.binding;
       }
       if (binding === 0)
         findings.push({ text: `${question.query}, ${when}: the plain way is never right`, samples: [] });
     }
   }
-  return { healthy, verdicts, transits, findings };
+  return { healthy, verdicts, transits: transitsOf(run), findings, excuses };
 }
 
 /** All clusters are asked about the same moments. */
@@ -90,10 +94,13 @@ function compare(
     pauses.some(
       (other) => other.series === series && other.atMs > atMs + intervalMs && other.atMs <= atMs + 2 * intervalMs,
     );
-  return { ...found, worse: found.worse.filter((wrong) => !pauses.includes(wrong) || lasts(wrong)) };
+  const worse = found.worse.filter((wrong) => !pauses.includes(wrong) || lasts(wrong));
+  found.excuses.add('an answer in the pause of a renamed job', found.worse.length - worse.length);
+  const unjudged = lastMs === untilMs ? 'on which the replicas disagree' : 'whose old samples were still to come';
+  found.excuses.add(`an answer ${unjudged}`, asked[when].length - answers.length);
+  return { ...found, worse };
 }
 
-/** Samples without a replica label have nothing to wait for, so their delay is that of the machine. */
 function transitsOf({ plan, sent, stored }: Run): Span[] {
   const singles = plan.clusters.filter((cluster) => !isPair(cluster)).map(({ name }) => `${name}/`);
   const senders = [...sent].filter(([sender]) => singles.some((prefix) => sender.startsWith(prefix)));
@@ -114,17 +121,21 @@ function transitsOf({ plan, sent, stored }: Run): Span[] {
   return Array.from(arrivalsMs, ([fromMs, toMs]) => ({ fromMs, toMs }));
 }
 
-/** A live answer may also be as late as the machine made Tandem at that time, or as long as Tandem was down. */
-function liveSlack({ plan, events }: Run, transits: readonly Span[]): (atMs: number) => number {
-  const delays = [...transits, ...events.filter(({ name }) => name === TANDEM_KILLED)];
-  const bySecond = new Map<number, number>();
-  for (const { fromMs, toMs } of delays) {
-    const lastSecond = Math.floor((toMs + plan.batchMs + plan.slackMs) / 1000);
-    for (let second = Math.floor(fromMs / 1000); second <= lastSecond; second++) {
-      bySecond.set(second, Math.max(bySecond.get(second) ?? 0, toMs - fromMs));
-    }
-  }
-  return (atMs) => plan.slackMs + (bySecond.get(Math.floor(atMs / 1000)) ?? 0);
+/** Around a kill of Tandem, a live answer may also be as late as that outage was long. */
+function liveSlack({ plan, events }: Run): (atMs: number) => number {
+  const outage = outageOf(events);
+  if (outage === undefined) return () => plan.slackMs;
+  const { fromMs, toMs } = outage;
+  const untilMs = toMs + plan.batchMs + plan.slackMs;
+  return (atMs) => plan.slackMs + (atMs >= fromMs && atMs <= untilMs ? toMs - fromMs : 0);
+}
+
+function scrapeFindings(run: Run, excuses: Excuses): Finding[] {
+  const groups = groupBy(scrapeFaultsOf(run, excuses), ({ series, kind }) => `${series} ${kind}`);
+  return Array.from(groups, ([what, faults]) => ({
+    text: `${what} at ${stretchesOf(faults, run.originMs)} s`,
+    samples: samplesAround(run, faults[0].atMs, [faults[0].series]),
+  }));
 }
 
 function healthyFindings(run: Run, { compared, excused, differences }: HealthyPhase): Finding[] {

@@ -22,12 +22,10 @@ const PRECISION = 1e-9;
 export async function askRecordings(way: Way, url: string, plan: Plan, span: Span): Promise<Recording[]> {
   const all: Recording[] = [];
   for (const { record: rule, expr } of recordingRulesOf(plan)) {
-    const names = plan.clusters.map(({ name }) => name);
-    const clusters = expr.includes('by (cluster') ? names : [''];
-    const nowMs = Date.now();
-    const newest = await ask(url, `max by (cluster) (timestamp(${rule}))`, clusters, { fromMs: nowMs, toMs: nowMs });
+    const clusters = clustersOf(plan, expr);
+    const newestMs = await newestResultsMs(url, rule, clusters);
     for (const [index, cluster] of clusters.entries()) {
-      const lastMs = Math.round(1000 * Number(Object.values(newest[index]?.[0] ?? {})[0] ?? span.toMs / 1000));
+      const lastMs = newestMs[index] ?? span.toMs;
       const fromMs = lastMs - Math.floor((lastMs - span.fromMs) / plan.intervalMs) * plan.intervalMs;
       const ticks = { fromMs, toMs: Math.max(fromMs, Math.min(lastMs, span.toMs)) };
       const [recorded = []] = await ask(url, `(${rule} + 0) and timestamp(${rule}) == time()`, [cluster], ticks);
@@ -39,6 +37,33 @@ export async function askRecordings(way: Way, url: string, plan: Plan, span: Spa
     }
   }
   return all;
+}
+
+/** Whether every rule has a result after a moment, in each of its clusters. */
+export async function hasRecordedPast(url: string, plan: Plan, atMs: number): Promise<boolean> {
+  for (const { record, expr } of recordingRulesOf(plan)) {
+    const newestMs = await newestResultsMs(url, record, clustersOf(plan, expr));
+    if (newestMs.some((each) => each === undefined || each <= atMs)) return false;
+  }
+  return true;
+}
+
+/** The empty name stands for the results of a rule that drops the label. */
+export function clustersOf({ clusters }: Plan, expr: string): string[] {
+  return expr.includes('by (cluster') ? clusters.map(({ name }) => name) : [''];
+}
+
+async function newestResultsMs(
+  url: string,
+  rule: string,
+  clusters: readonly string[],
+): Promise<(number | undefined)[]> {
+  const nowMs = Date.now();
+  const answers = await ask(url, `max by (cluster) (timestamp(${rule}))`, clusters, { fromMs: nowMs, toMs: nowMs });
+  return answers.map(([answer]) => {
+    const seconds = typeof answer === 'object' ? answer[''] : undefined;
+    return seconds === undefined ? undefined : Math.round(1000 * seconds);
+  });
 }
 
 export function isRight({ recorded, computed }: Recording): boolean {

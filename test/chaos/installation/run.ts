@@ -6,9 +6,10 @@ import { settleAll } from '../../harness/stage/cleanup.ts';
 import { dedupStatus } from '../../harness/stage/tandem-api.ts';
 import { ask, STEP_MS } from './ask.ts';
 import { type PastEvent, playEvents } from './events.ts';
+import { alertsOf, missingPagesOf } from './owed-pages.ts';
 import { isPair, type Plan } from './plan.ts';
 import { type Question, questionsOf } from './questions.ts';
-import { askRecordings, type Recording } from './recordings.ts';
+import { askRecordings, hasRecordedPast, type Recording } from './recordings.ts';
 import { askReduced, type BothAnswers } from './reduced.ts';
 import { type Stage, withStage } from './stage.ts';
 
@@ -59,6 +60,9 @@ export interface RunOptions {
   readonly report?: (message: string) => void;
 }
 
+/** Results may wait for the two minutes of `dedup.seam_window`. */
+const RULED_TIMEOUT_MS = 180_000;
+
 /** Takes the installation through a healthy phase and all events, and collects the answers of both stores. */
 export function runInstallation(plan: Plan, { script, report }: RunOptions = {}): Promise<Run> {
   return withStage(plan, script, async (stage) => {
@@ -84,6 +88,9 @@ export function runInstallation(plan: Plan, { script, report }: RunOptions = {})
     ]);
     const endedMs = Date.now();
     await untilStored(stage, endedMs).catch(() => say("some series have not reached Tandem's store"));
+    say('waiting for the last results and pages');
+    await untilRuled(stage, fromMs, endedMs).catch(() => say('some results or pages have not come from Tandem'));
+    say('asking both stores');
     await stage.plainWay.flush();
     await askAll('afterwards', () => ({ fromMs, toMs: endedMs }));
     const recordings = await settleAll(
@@ -182,6 +189,18 @@ async function untilStored({ stored, world }: Stage, atMs: number): Promise<void
     stored[way].get(key)?.samples.at(-1)?.stale;
   const gone = [...stored.plain.keys()].filter((key) => key.startsWith('kube_pod_info') && hasEnded('plain', key));
   await until(() => gone.every((key) => hasEnded('tandem', key) !== false), { what: 'the pods that have gone' });
+}
+
+/** Waits for all results and pages of the run, so that the judge need not tell a late one from a lost one. */
+async function untilRuled({ pages, stores, world }: Stage, beganMs: number, endedMs: number): Promise<void> {
+  const { plan } = world;
+  const hasPaged = (): boolean =>
+    alertsOf(pages).every((alert) => missingPagesOf({ beganMs, endedMs }, alert).length === 0);
+  await until(async () => hasPaged() && (await hasRecordedPast(stores.tandem.url, plan, endedMs - plan.intervalMs)), {
+    what: 'the last results and pages',
+    intervalMs: 1000,
+    timeoutMs: RULED_TIMEOUT_MS,
+  });
 }
 
 async function askTandem({ tandem, world }: Stage, script: string | undefined): Promise<Statement[]> {

@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { findingsOf } from '../../e2e/forward/aggregates/outcome.ts';
+import { judgeAggregates } from '../../e2e/forward/aggregates/outcome.ts';
 import { type Run, runScenario } from '../../e2e/forward/aggregates/run.ts';
 import { withStage } from '../../e2e/forward/aggregates/stage.ts';
 import { RESULTS } from '../../harness/report/report.ts';
@@ -29,7 +29,8 @@ export function runAggregates(report: (message: string) => void): Promise<Outcom
     report(`aggregates: started, Tandem is at ${stage.tandem.url} and the stores are at ${stores.join(', ')}`);
     const run = await runScenario(stage, (message) => report(`aggregates: ${message}`));
     const { restarts, replacements } = stage.pods;
-    const findings = findingsOf(run, { exact: TOLERANCE, 'whole run': TOLERANCE });
+    const { findings, excuses } = judgeAggregates(run, { exact: TOLERANCE, 'whole run': TOLERANCE });
+    excuses.print('the aggregates');
     return { run, findings, restarts, replacements, prometheus: stage.raw.version };
   });
 }

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 
 import type { Entry, Side } from './journal.ts';
-import { fleetOutcomeOf } from './outcome.ts';
+import { fleetOutcomeOf, type Outcome } from './outcome.ts';
 import { ABOUT_MISSING } from './rules.ts';
 
 const PLAN = { cuts: [{ cluster: 'ap', fromMs: 600_000, toMs: 1_200_000 }], killMs: 0, endMs: 1_800_000 };
@@ -20,7 +20,7 @@ function pages(side: Side, alertname: string, cluster: string, times: readonly n
   }));
 }
 
-function findingsOf(more: readonly Entry[], watchdogMs = 60_000): string {
+function outcomeOf(more: readonly Entry[], watchdogMs = 60_000): Outcome {
   const watchdogs = ['eu', 'us', 'north', 'south'].flatMap((cluster) =>
     Array.from({ length: PLAN.endMs / watchdogMs }, (_, at): Entry => {
       const labels = { alertname: 'Watchdog', cluster };
@@ -35,13 +35,19 @@ function findingsOf(more: readonly Entry[], watchdogMs = 60_000): string {
     ...pages('tandem', 'Other', 'eu', [101]),
     ...more,
     { kind: 'ended', atMs: PLAN.endMs },
-  ]).findings.join('\n');
+  ]);
+}
+
+function findingsOf(more: readonly Entry[], watchdogMs?: number): string {
+  return outcomeOf(more, watchdogMs).findings.join('\n');
 }
 
 test.each<[string, string, number[], number[], RegExp]>([
   ['the same pages', 'eu', [100, 300], [112, 312], /^$/u],
   ['a late page', 'eu', [100, 300], [116, 312], /^pages are 16000 ms later/u],
   ['a lost page', 'eu', [700, 900], [], /^missing at 700 s, firing/u],
+  ['paging that stops', 'eu', [100, 300, 700, 900], [101, 301], /^missing at 700 s, firing/u],
+  ['a lost page after a late one', 'eu', [100, 300, 700, 900], [116, 316], /^missing at 700 s, firing/u],
   ['an alert that never ends', 'eu', [100, 300], [112], /^missing at 300 s, resolved/u],
   ['a false page', 'ap', [], [900], /^false at 900 s, firing/u],
   ['an alert that ends in a cut', 'ap', [100], [112, 900], /^false at 900 s, resolved/u],
@@ -75,4 +81,12 @@ test.each<[string, string, number[], number[], number[], RegExp]>([
 test('the judge of the fleet notices a Watchdog that pauses, and a healthy cluster that is called silent', () => {
   expect(findingsOf([], 120_000)).toMatch(/^a Watchdog paused/u);
   expect(findingsOf(pages('tandem', 'TandemClusterSilent', 'eu', [800]))).toMatch(/^false at 800 s/u);
+});
+
+test('the judge of the fleet counts the pages that it does not miss', () => {
+  const theirs = [...pages('prometheus', 'Down', 'ap', [700, 900]), ...pages('prometheus', 'Down', 'eu', [1790])];
+  expect(outcomeOf(theirs).excuses.lines).toEqual([
+    '1 × no page for an alert that was over within a cut',
+    '1 × a page of only one side just before the end',
+  ]);
 });

@@ -1,3 +1,4 @@
+import { Excuses } from '../../harness/judge/excuses.ts';
 import { percentilesOf } from '../../harness/measure/statistics.ts';
 import type { Entry, Labels, Setup, Side } from './journal.ts';
 import { type Cut, EVALUATION_MS, MINUTE_MS, TENANTS } from './plan.ts';
@@ -13,6 +14,8 @@ const WATCHDOG_GAP_MS = MINUTE_MS + EVALUATION_MS + LATER_MS;
 export const CATCH_UP_MS = 2 * MINUTE_MS;
 const SILENT = 'TandemClusterSilent';
 const SILENT_AFTER_MS = 2 * MINUTE_MS;
+const AT_END = 'a page of only one side just before the end';
+const BLIND = 'a page across clusters that is judged only by what arrived in a cut';
 
 /** An alert from its first page to the one that resolves it. Times count from the start of the run. */
 interface Episode {
@@ -42,6 +45,7 @@ export interface Outcome {
   /** The longest time for which the Watchdog of a healthy cluster was not sent. */
   readonly watchdogGapMs: Readonly<Record<Compared, number>>;
   readonly findings: readonly string[];
+  readonly excuses: Excuses;
 }
 
 export function fleetOutcomeOf(entries: readonly Entry[]): Outcome {
@@ -72,6 +76,7 @@ class Judge {
   readonly #healthy = emptyTally();
   readonly #troubled = emptyTally();
   readonly #findings: string[] = [];
+  readonly #excuses = new Excuses();
 
   constructor(setup: Outcome['setup'], endMs: number, entries: readonly Entry[]) {
     this.#setup = setup;
@@ -95,8 +100,16 @@ class Judge {
     const delays = this.#healthy.delays.map(({ laterMs }) => laterMs);
     const p99 = delays.length === 0 ? Infinity : percentilesOf(delays).p99;
     if (p99 > LATER_MS) this.#findings.push(`pages are ${p99} ms later at the 99th percentile`);
+    else this.#excuses.add('a late page beyond the 99th percentile', delays.filter((ms) => ms > LATER_MS).length);
     const names = [...new Set([...theirs.values()].flat().map(({ labels }) => labels['alertname'] ?? ''))].toSorted();
-    return { healthy: this.#healthy, troubled: this.#troubled, names, watchdogGapMs, findings: this.#findings };
+    return {
+      healthy: this.#healthy,
+      troubled: this.#troubled,
+      names,
+      watchdogGapMs,
+      findings: this.#findings,
+      excuses: this.#excuses,
+    };
   }
 
   /** The cuts of an alert's cluster, or of its whole tenant if it has none. */
@@ -154,8 +167,9 @@ class Judge {
         .toSorted((a, b) => Math.abs(a.startsMs - startsMs) - Math.abs(b.startsMs - startsMs));
       if (their !== undefined && this.#isBlind(their, firedMs)) paged.add(their);
       else if (their === undefined) {
-        const isExcused = firedMs > this.#endMs - SLACK_MS || this.#isBlind(our, firedMs);
-        if (!isExcused) this.#fault('false', labels, firedMs, 'firing');
+        if (firedMs > this.#endMs - SLACK_MS) this.#excuses.add(AT_END);
+        else if (this.#isBlind(our, firedMs)) this.#excuses.add(BLIND);
+        else this.#fault('false', labels, firedMs, 'firing');
       } else if (paged.has(their)) this.#fault('twice', labels, firedMs, 'a second episode');
       else {
         // An alert that is held through a cut stands for all that Prometheus has paged of it meanwhile.
@@ -163,6 +177,7 @@ class Judge {
         const held = theirs.filter(
           (one) => one.firedMs > their.firedMs && one.firedMs < untilMs && this.#isCut(labels, one.firedMs),
         );
+        this.#excuses.add('no second page for an alert that was held through a cut', held.length);
         for (const one of [their, ...held]) paged.add(one);
         this.#comparePages({ ...their, resolvedMs: (held.at(-1) ?? their).resolvedMs }, our);
       }
@@ -170,8 +185,10 @@ class Judge {
     for (const their of theirs.filter((one) => !paged.has(one))) {
       const { labels, firedMs, resolvedMs } = their;
       const isOverInCut = this.#isCut(labels, firedMs) && this.#isCut(labels, Math.min(resolvedMs, this.#endMs));
-      const isExcused = isOverInCut || this.#isBlind(their, firedMs) || firedMs > this.#endMs - SLACK_MS;
-      if (!isExcused) this.#fault('missing', labels, firedMs, 'firing');
+      if (isOverInCut) this.#excuses.add('no page for an alert that was over within a cut');
+      else if (this.#isBlind(their, firedMs)) this.#excuses.add(BLIND);
+      else if (firedMs > this.#endMs - SLACK_MS) this.#excuses.add(AT_END);
+      else this.#fault('missing', labels, firedMs, 'firing');
     }
   }
 
@@ -215,17 +232,19 @@ class Judge {
     const { labels } = our;
     const note = (atMs: number, oursMs: number): void => {
       // The first page of a Watchdog only tells when its sender was started.
-      if (labels['alertname'] === 'Watchdog' || this.#isCut(labels, atMs)) return;
-      this.#tallyOf(labels).delays.push({ atMs, laterMs: oursMs - atMs, labels });
+      if (labels['alertname'] === 'Watchdog') return;
+      if (this.#isCut(labels, atMs)) this.#excuses.add('the delay of a page in a cut');
+      else this.#tallyOf(labels).delays.push({ atMs, laterMs: oursMs - atMs, labels });
     };
     note(their.firedMs, our.firedMs);
     if (our.resolvedMs < Math.min(their.resolvedMs, this.#endMs) - SLACK_MS) {
       if (!this.#isBlind(their, our.resolvedMs)) this.#fault('false', labels, our.resolvedMs, 'resolved');
+      else this.#excuses.add(BLIND);
     } else if (our.resolvedMs < Infinity) {
       if (their.resolvedMs < Infinity) note(their.resolvedMs, our.resolvedMs);
     } else if (their.resolvedMs < this.#endMs - SLACK_MS && !this.#isCut(labels, this.#endMs)) {
       this.#fault('missing', labels, their.resolvedMs, 'resolved');
-    }
+    } else if (their.resolvedMs < Infinity) this.#excuses.add(AT_END);
   }
 
   /** Each cut that is long enough is paged once, until it ends. */

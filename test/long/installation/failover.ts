@@ -9,6 +9,7 @@ import type { Run } from '../../chaos/installation/run.ts';
 import { APP_INSTANCES } from '../../chaos/installation/shapes.ts';
 import { World } from '../../chaos/installation/world.ts';
 import type { Answer, Answers } from '../../harness/judge/answers.ts';
+import { Excuses } from '../../harness/judge/excuses.ts';
 
 export const MAX_AGE_SECONDS = 35;
 /** An interval and the failover timeout, and a batch deadline on either side. */
@@ -25,6 +26,7 @@ export interface Worst {
 export interface Failover {
   readonly pairs: readonly ({ readonly cluster: string } & Readonly<Record<Way, Worst>>)[];
   readonly findings: readonly Finding[];
+  readonly excuses: Excuses;
 }
 
 export function judgeFailover(run: Run): Failover {
@@ -33,12 +35,15 @@ export function judgeFailover(run: Run): Failover {
   const kill = run.events.find(({ name }) => name === ELECTED_KILLED);
   if (kill === undefined) throw new Error('cannot judge the failover: no replica was killed');
   const findings: Finding[] = [];
+  const excuses = new Excuses();
   const pairs = plan.clusters.filter(isPair).map(({ name: cluster }) => {
     const during = (query: string): Answers[] =>
       (run.asked.find((each) => each.query === query && each.cluster === cluster)?.live ?? []).filter(
         ({ atMs }) => atMs >= kill.fromMs && atMs <= kill.toMs + plan.intervalMs,
       );
     const check = (query: string, what: string, isWrong: (answers: Answers) => boolean): void => {
+      if (during(query).length === 0)
+        findings.push({ text: `${queryFor(query, [cluster])} was never asked during the failover`, samples: [] });
       const wrong = during(query).filter(isWrong);
       if (wrong[0] === undefined) return;
       findings.push({
@@ -55,6 +60,8 @@ export function judgeFailover(run: Run): Failover {
     const limit = isMixed ? MAX_MIXED_AGE_SECONDS : MAX_AGE_SECONDS;
     check(APP_CLOCK, `is over ${limit} s old`, (answers) => ageOf(answers, 'tandem') > limit);
     check(rate, 'is empty', ({ tandem, plain }) => isEmpty(tandem) && !(isMixed && isEmpty(plain)));
+    const emptyInBoth = during(rate).filter(({ tandem, plain }) => isEmpty(tandem) && isEmpty(plain));
+    if (isMixed) excuses.add('a rate of the mixed pair that is empty in both stores', emptyInBoth.length);
     const worstOf = (way: Way): Worst => {
       const rates = during(rate).map((answers) => lowestOf(answers[way]));
       return {
@@ -65,7 +72,7 @@ export function judgeFailover(run: Run): Failover {
     };
     return { cluster, tandem: worstOf('tandem'), plain: worstOf('plain') };
   });
-  return { pairs, findings };
+  return { pairs, findings, excuses };
 }
 
 function isEmpty(answer: Answer): boolean {

@@ -41,11 +41,11 @@ through Tandem with default settings into one Prometheus, and through an HA trac
 jobs are scraped every ${plan.intervalMs / 1000} s.`,
     timelineOf(run),
     `In the healthy phase, the stores differ in ${differences.length} of ${compared} samples and markers. ${excused}
-more were left out, because their sender failed, skipped or delayed a scrape.`,
+more gave way to a standby's, where their sender failed, skipped or delayed a scrape.`,
     `Both stores answer each question live every ${plan.askEveryMs / 1000} s, and afterwards for every second. A series
 of an answer is right if the exporters showed it within the last 1.5 intervals and a second, or for a live answer
-${plan.batchMs / 1000} s before that. Tandem gets ${plan.slackMs / 1000} s more, and live also the time that a sample
-without a replica label took through it. That was ${medianMs} ms at the median and ${transitsMs.at(-1) ?? 0} ms at most.`,
+${plan.batchMs / 1000} s before that. Tandem gets ${plan.slackMs / 1000} s more. A sample without a replica label
+took ${medianMs} ms through it at the median and ${transitsMs.at(-1) ?? 0} ms at most.`,
     `Tandem is worse where it has a series wrong that the plain way has had right for an interval. Live, that must
 outlast Tandem's extra time. The cells count answers, live and afterwards.`,
     answersTable(outcome.verdicts),

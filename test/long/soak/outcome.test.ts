@@ -69,6 +69,8 @@ test('a full log excuses the pages of rules, but not those of alerts from outsid
 test.each<[string, Partial<Books>]>([
   ['from both replicas', { surplus: ['a'] }],
   ['in spite of a silence', { pages: [...PAGES, 'Sick pod-20 firing'] }],
+  ['pages never came', { pages: PAGES.slice(0, 4) }],
+  ['95 for 100', { windows: [{ atMs: END_MS, result: 95, stored: 100 }] }],
   ['never filled', { refusing: undefined }],
   ['while the store was there', { refusing: { fromMs: 4 * DAY_MS, toMs: 5 * DAY_MS } }],
   ['differ from the store', { windows: [{ atMs: END_MS, result: 8, stored: 9 }] }],

@@ -1,3 +1,4 @@
+import { Excuses } from '../../harness/judge/excuses.ts';
 import { MIB } from '../../harness/measure/process-usage.ts';
 import { DAY_MS, DAYS, END_MS, HOUR_MS, OUTAGE, overlaps, type Period } from './plan.ts';
 import type { Run } from './run.ts';
@@ -21,6 +22,7 @@ export interface Outcome {
   readonly curves: readonly Curve[];
   readonly checked: { readonly pages: number; readonly windows: number };
   readonly findings: readonly string[];
+  readonly excuses: Excuses;
 }
 
 export function soakOutcomeOf(run: Run): Outcome {
@@ -33,6 +35,9 @@ export function soakOutcomeOf(run: Run): Outcome {
   const paged = new Set(books.pages);
   const windows = books.windows.filter(({ atMs }) => isCalm({ fromMs: atMs - DAY_MS, toMs: atMs }));
   const uncounted = books.missing.length > countedLost ? books.missing : [];
+  const silenced = books.pages.filter((page) => isSilenced(podOf(page)));
+  // While no samples come, the alert of a rule is held, and may outlast its silence.
+  const inSpiteOfSilence = silenced.filter((page) => page.startsWith('Starting') || isCalm(lifeOf(podOf(page))));
   const findings = [
     ...curves.flatMap(growthOf),
     ...(refusing === undefined ? ['the log never filled'] : []),
@@ -46,21 +51,25 @@ export function soakOutcomeOf(run: Run): Outcome {
       pages.filter((page) => !paged.has(page)),
       'pages never came',
     ),
-    ...some(
-      books.pages.filter((page) => {
-        const pod = Number(/pod-(\d+)/u.exec(page)?.[1]);
-        // While no samples come, the alert of a rule is held, and may outlast its silence.
-        return isSilenced(pod) && (page.startsWith('Starting') || isCalm(lifeOf(pod)));
-      }),
-      'pages came in spite of a silence',
-    ),
+    ...some(inSpiteOfSilence, 'pages came in spite of a silence'),
     ...some(
       windows.flatMap(({ atMs, result, stored }) => (result === stored ? [] : `${result} for ${stored} at ${atMs} ms`)),
       'results of the long window differ from the store',
     ),
     ...(windows.some(({ atMs }) => atMs > END_MS - HOUR_MS) ? [] : ['the long window has no result at the end']),
   ];
-  return { curves, checked: { pages: pages.length, windows: windows.length }, findings };
+  const excuses = new Excuses();
+  const owed = new Set(pages);
+  const unowed = expectedPages(() => true).filter((page) => !owed.has(page) && !paged.has(page));
+  excuses.add('no page of a rule while the log was full', unowed.length);
+  excuses.add('a page of a held alert that outlasted its silence', silenced.length - inSpiteOfSilence.length);
+  excuses.add('a result whose window has the full log in it', books.windows.length - windows.length);
+  excuses.add('a lost sample that Tandem has counted', books.missing.length - uncounted.length);
+  return { curves, checked: { pages: pages.length, windows: windows.length }, findings, excuses };
+}
+
+function podOf(page: string): number {
+  return Number(/pod-(\d+)/u.exec(page)?.[1]);
 }
 
 function curvesOf({ readings }: Run): readonly Curve[] {

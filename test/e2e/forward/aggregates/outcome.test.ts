@@ -1,9 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 
 import type { Answers } from './ask.ts';
-import { findingsOf } from './outcome.ts';
+import { judgeAggregates } from './outcome.ts';
 import type { View } from './questions.ts';
 import type { Run } from './run.ts';
+import { SHORT_TOLERANCES } from './short-plan.ts';
 
 const RAW: Answers = { 1000: { a: 100 }, 3000: { a: 100 } };
 
@@ -33,7 +34,7 @@ function runWith(live: Answers, more: { replayed?: Answers; raw?: Answers; view?
 }
 
 function judged(run: Run): readonly string[] {
-  return findingsOf(run, { exact: 0.01 });
+  return judgeAggregates(run, { exact: 0.01 }).findings;
 }
 
 describe('the judge of aggregates', () => {
@@ -75,5 +76,29 @@ describe('the judge of aggregates', () => {
       'rejects has ["0-1"]',
       'Tandem sends 1 metrics raw',
     ]);
+  });
+});
+
+describe("with the gate's tolerances, the judge of aggregates", () => {
+  const always = (a: number): Answers =>
+    Object.fromEntries(Array.from({ length: 40 }, (_, at) => [100 * (at + 1), { a }]));
+  const raw = always(100);
+
+  test.each<[string, View, Answers, string]>([
+    ['a steady rate that is 5 % too high', 'exact', always(105), 'steadily 5.0% too high'],
+    ['a steady gauge that is 5 % too low', 'changes', always(95), 'steadily 5.0% too low'],
+    ['a total that is 5 % off', 'whole run', { ...raw, 4000: { a: 105 } }, 'a is 105 for 100'],
+    ['a doubled series', 'exact', { ...raw, 3000: { a: 200 } }, 'a is 200 for 100'],
+    ['a lost answer', 'exact', { ...raw, 3000: {} }, 'a is missing'],
+    ['a lost answer', 'any time', { ...raw, 3000: {} }, 'a is missing'],
+  ])('finds %s in the view "%s"', (_, view, live, finding) => {
+    const { findings } = judgeAggregates(runWith(live, { raw, view }), SHORT_TOLERANCES);
+    expect(findings).toEqual([expect.stringContaining(finding)]);
+  });
+
+  test('counts a single answer that is far off', () => {
+    const { findings, excuses } = judgeAggregates(runWith({ ...raw, 3000: { a: 130 } }, { raw }), SHORT_TOLERANCES);
+    expect(findings).toEqual([]);
+    expect(excuses.lines).toEqual(['1 × a single answer over 3% off in the view "exact"']);
   });
 });

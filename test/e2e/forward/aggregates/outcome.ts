@@ -1,13 +1,27 @@
 import type { Span } from '../../../harness/data/samples.ts';
+import { Excuses } from '../../../harness/judge/excuses.ts';
+import { describeDeviation, type Deviation, steadyErrorOf } from '../../../harness/judge/steady-error.ts';
 import type { Answers } from './ask.ts';
 import type { View } from './questions.ts';
-import type { Run } from './run.ts';
+import type { Asked, Run } from './run.ts';
 
 /** Sums of floats differ by this share with the order of their terms. */
 const ROUNDING = 1e-9;
 const SAVINGS_TOLERANCE = 0.05;
 /** A gauge has a removed pod until its stale marker comes. The raw store does too, but afterwards it is dated back. */
 export const GAUGE_TOLERANCE = 0.04;
+/** Whatever a single answer may be, a series must not be off by this share for most of a run. */
+const STEADY_TOLERANCE = 0.03;
+/** Fewer answers than these show no steady error. */
+const STEADY_ANSWERS = 20;
+
+/** How far a single answer may be off. In a view without a tolerance, it must only be there, and match the replay. */
+export type Tolerances = Partial<Record<View, number>>;
+
+export interface AggregatesOutcome {
+  readonly findings: readonly string[];
+  readonly excuses: Excuses;
+}
 
 /** The largest difference between two stores, as a share of the true value. */
 export interface Worst {
@@ -34,12 +48,14 @@ export function worstOf(truth: Answers, other: Answers, { fromMs, toMs }: Span):
   return worst;
 }
 
-/** Returns what breaks the promise. A view without a tolerance is only compared with the replay. */
-export function findingsOf(run: Run, tolerances: Partial<Record<View, number>>): readonly string[] {
+/** Returns what breaks the promise. */
+export function judgeAggregates(run: Run, tolerances: Tolerances): AggregatesOutcome {
   const findings: string[] = [];
-  for (const { question, raw, reduced, replayed } of run.asked) {
+  const excuses = new Excuses();
+  for (const asked of run.asked) {
+    const { question, raw, reduced, replayed } = asked;
     const { text, view, topic } = question;
-    const tolerance = Math.max(tolerances[view] ?? Infinity, topic === 'gauge' ? GAUGE_TOLERANCE : 0);
+    const tolerance = Math.max(tolerances[view] ?? Number.MAX_VALUE, topic === 'gauge' ? GAUGE_TOLERANCE : 0);
     const live = reduced['Tandem'] ?? {};
     if (Object.keys(raw).length === 0) findings.push(`the raw store has no answer to ${text}`);
     for (const phase of run.phases) {
@@ -48,6 +64,15 @@ export function findingsOf(run: Run, tolerances: Partial<Record<View, number>>):
       const again = worstOf(live, replayed, phase);
       if (again !== undefined && again.error > ROUNDING)
         findings.push(`replay of ${phase.name}: ${text}: ${again.where}`);
+    }
+    for (const [series, deviations] of deviationsOf(asked)) {
+      const answers = Math.max(STEADY_ANSWERS, deviations.length);
+      const steady = view in tolerances ? steadyErrorOf(deviations, { share: STEADY_TOLERANCE, answers }) : undefined;
+      if (steady !== undefined) findings.push(`${text}: ${series} is steadily ${describeDeviation(steady)}`);
+      const rough = deviations.filter(
+        ({ share }) => Math.abs(share) > STEADY_TOLERANCE && Math.abs(share) <= tolerance,
+      );
+      excuses.add(`a single answer over ${100 * STEADY_TOLERANCE}% off in the view "${view}"`, rough.length);
     }
   }
   const { rawInReduced, rawInReplayed } = run.series;
@@ -58,5 +83,21 @@ export function findingsOf(run: Run, tolerances: Partial<Record<View, number>>):
     findings.push(`tandem savings announced ${announced} fewer series, but the store has ${actual} fewer`);
   if (run.rejects.length > 0) findings.push(`rejects has ${JSON.stringify(run.rejects)}`);
   if (run.misfits > 0) findings.push(`Tandem sends ${run.misfits} metrics raw`);
-  return findings;
+  return { findings, excuses };
+}
+
+/** Returns by series how far Tandem's reduced store is from the raw one, where both have an answer. */
+function deviationsOf({ raw, reduced }: Asked): ReadonlyMap<string, readonly Deviation[]> {
+  const bySeries = new Map<string, Deviation[]>();
+  for (const [time, vector] of Object.entries(raw)) {
+    const atMs = Number(time);
+    for (const [series, expected] of Object.entries(vector)) {
+      const actual = reduced['Tandem']?.[atMs]?.[series];
+      if (actual === undefined) continue;
+      const own = bySeries.get(series) ?? [];
+      bySeries.set(series, own);
+      own.push({ atMs, share: actual / expected - 1 });
+    }
+  }
+  return bySeries;
 }
