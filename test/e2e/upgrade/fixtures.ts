@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { brotliCompressSync, brotliDecompressSync, constants, gunzipSync } from 'node:zlib';
 
 import { ROOT } from '@tandem/testing';
 
@@ -15,6 +16,11 @@ export function fixturesOf(commit: OldCommit): string {
 }
 
 export type Driver = 'embedded' | 'kafka';
+/** `partitioned` is a small embedded log with {@link MANY_PARTITIONS} and a retired cluster. */
+export type FixtureName = Driver | 'partitioned';
+
+/** The lowest count that leaves `partials` and `rollups` with fewer partitions than the other topics. */
+export const MANY_PARTITIONS = 9;
 
 /** What the old build did and said while it wrote a fixture. */
 export interface Recording {
@@ -32,7 +38,9 @@ export interface Recording {
   readonly held?: { readonly alerts: Readonly<Record<string, RuleAlert>>; readonly audit: object | null };
   /** The last aggregate that reached the target `reduced`. */
   readonly ownClocks?: { readonly lastAggregate: Sample | undefined };
-  /** How many records of each newer format the log holds. No test reads this. */
+  /** Until when the added rule was incomplete, and the size of the long windows. */
+  readonly windows?: { readonly incompleteUntil: string | undefined; readonly windowBytes: number };
+  /** How many records of each newer format the log holds. */
   readonly formats?: Readonly<Record<string, number>>;
   /** The JSON that commands printed, by their arguments. */
   readonly reports: Readonly<Record<string, object>>;
@@ -46,8 +54,31 @@ export function oldSurface(commit: OldCommit): Surface {
   return JSON.parse(readFileSync(join(fixturesOf(commit), 'surface.json'), 'utf8')) as Surface;
 }
 
+export function recordingOf(commit: OldCommit, name: FixtureName): Recording {
+  return JSON.parse(readFileSync(join(fixturesOf(commit), `${name}.json`), 'utf8')) as Recording;
+}
+
+/** Saves `data` in a folder as a fixture. A log repeats itself at distances that Brotli finds and gzip does not. */
+export function pack(commit: OldCommit, name: FixtureName, dir: string): void {
+  // A broker rebuilds its indexes, which take 10 MB each.
+  const flags = ['--exclude=*index', '--owner=0', '--group=0', '-C', dir];
+  const archive = execFileSync('tar', ['-cf', '-', ...flags, 'data'], { maxBuffer: Infinity });
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 24 };
+  const path = join(fixturesOf(commit), `${name}.tar`);
+  writeFileSync(`${path}.br`, brotliCompressSync(archive, { params }));
+  rmSync(`${path}.gz`, { force: true });
+}
+
+/** Returns a fixture's tar archive. Those of the first four builds are compressed with gzip. */
+export function archiveOf(commit: OldCommit, name: FixtureName): Buffer {
+  const path = join(fixturesOf(commit), `${name}.tar`);
+  if (existsSync(`${path}.gz`)) return gunzipSync(readFileSync(`${path}.gz`));
+  return brotliDecompressSync(readFileSync(`${path}.br`));
+}
+
 /** Unpacks the data directory of Tandem or of the broker to `data` in a folder. */
-export function unpack(commit: OldCommit, driver: Driver, dir: string): Recording {
-  execFileSync('tar', ['-xzf', join(fixturesOf(commit), `${driver}.tar.gz`), '--no-same-owner', '-C', dir]);
-  return JSON.parse(readFileSync(join(fixturesOf(commit), `${driver}.json`), 'utf8')) as Recording;
+export function unpack(commit: OldCommit, name: FixtureName, dir: string): Recording {
+  // Without --ignore-zeros, tar may close its input before the padding at the end has been written.
+  execFileSync('tar', ['-xf', '-', '--ignore-zeros', '--no-same-owner', '-C', dir], { input: archiveOf(commit, name) });
+  return recordingOf(commit, name);
 }

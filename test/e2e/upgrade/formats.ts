@@ -2,6 +2,7 @@ import type { Log, LogRecord } from '@tandem/log';
 import { auditRecord, instanceReportRecord, partsRecord, rollupProgressRecord } from '@tandem/records';
 
 import { readTopic } from '../../harness/stage/topics.ts';
+import { FIRST_NAMES, RETIRED } from './changes.ts';
 import { has, type OldCommit } from './old-build.ts';
 
 /**
@@ -9,11 +10,8 @@ import { has, type OldCommit } from './old-build.ts';
  * would also pass on a recording that lacks them.
  */
 export async function countFormats(log: Log, commit: OldCommit): Promise<Record<string, number>> {
-  const count = async (topic: string, isWanted: (record: LogRecord) => boolean): Promise<number> => {
-    let sum = 0;
-    for await (const { record } of readTopic(log, `tandem.${topic}`)) sum += Number(isWanted(record));
-    return sum;
-  };
+  const count = (topic: string, isWanted: (record: LogRecord) => boolean): Promise<number> =>
+    countIn(log, topic, isWanted);
   const withHeader = (topic: string, name: string, part = ''): Promise<number> =>
     count(topic, ({ headers }) => headers[name]?.includes(part) === true);
   const withProgress = async (group: string, topic: string, start: string): Promise<number> => {
@@ -52,13 +50,63 @@ export async function countFormats(log: Log, commit: OldCommit): Promise<Record<
       'progress with tenants from a label': await withProgress('forward.throttling', 'deduped', '[4,'),
       'rule sets': await count('rule-sets', ({ value }) => value !== null),
       'lanes of rules': await withHeader('rollups', 'lanes'),
-      aggregates: await withHeader('rollups', 'kind', 'aggregates'),
-      aggregated: await withHeader('rollups', 'aggregated'),
+      ...(!has(commit, 'forwardAggregates') && {
+        aggregates: await withHeader('rollups', 'kind', 'aggregates'),
+        aggregated: await withHeader('rollups', 'aggregated'),
+      }),
       begun: await withHeader('rollups', 'begun'),
       targets: await withHeader('samples', 'targets'),
       reason: await withHeader('deduped', 'reason'),
       'own-watermark': await withHeader('deduped', 'own-watermark'),
       'unheard-ms': await withHeader('clusters', 'unheard-ms'),
     }),
+    ...(has(commit, 'changes') && {
+      'begun with an added rule': await withHeader('rollups', 'begun', ','),
+      'part-bytes': await withHeader('window-index', 'part-bytes'),
+      'renamed targets': await countRenamed(log),
+    }),
+    ...(has(commit, 'forwardAggregates') && {
+      'aggregates of forward': await withHeader('aggregates', 'kind', 'aggregates'),
+      'aggregator steps': await withHeader('aggregates', 'kind', 'steps'),
+      'aggregator snapshots with totals': await countLaterSnapshots(log),
+      'aggregate forms': await withHeader('aggregate-forms', 'kind', 'form'),
+      'aggregate entries': await withHeader('aggregate-forms', 'kind', 'entries'),
+    }),
+    ...(has(commit, 'firstLayout') && (await countLayouts(log))),
   };
+}
+
+export async function countPartitionedFormats(log: Log): Promise<Record<string, number>> {
+  const retired = await countIn(log, 'deduped', ({ headers }) => headers['retired'] === `anonymous/${RETIRED}`);
+  return { retired, ...(await countLayouts(log)) };
+}
+
+/** Counts the records of `layout` by the fields that not every log has. */
+async function countLayouts(log: Log): Promise<Record<string, number>> {
+  const counts: Record<string, number> = {};
+  for (const field of ['spread', 'isLean', 'mergePartitions']) {
+    const count = await countIn(log, 'layout', ({ value }) => Buffer.from(value ?? []).includes(`"${field}"`));
+    if (count > 0) counts[`layout with ${field}`] = count;
+  }
+  return counts;
+}
+
+async function countIn(log: Log, topic: string, isWanted: (record: LogRecord) => boolean): Promise<number> {
+  let sum = 0;
+  for await (const { record } of readTopic(log, `tandem.${topic}`)) sum += Number(isWanted(record));
+  return sum;
+}
+
+async function countRenamed(log: Log): Promise<number> {
+  const registry = await log.committedProgress('tandem.forward:targets', 'tandem.layout', 0);
+  return Object.entries(FIRST_NAMES).filter(([name, id]) => registry?.progress.includes(`["${id}","${name}"`)).length;
+}
+
+/** A snapshot from before the first aggregate is empty. */
+function countLaterSnapshots(log: Log): Promise<number> {
+  let hasTotals = false;
+  return countIn(log, 'aggregates', ({ headers }) => {
+    hasTotals ||= headers['kind'] === 'aggregates';
+    return hasTotals && headers['kind'] === 'snapshot';
+  });
 }

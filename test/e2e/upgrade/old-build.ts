@@ -7,12 +7,14 @@ import { promisify } from 'node:util';
 
 import { type Requirement, ROOT, withExtraCertificates, withFileLock } from '@tandem/testing';
 
+import { installedLibraries } from './old-libraries.ts';
+
 /** The commits that today's build must stay compatible with, oldest first. */
-export const OLD_COMMITS = ['3a42f4e', 'b42d96ef', '5a7df2f6', '7b0213ac'] as const;
+export const OLD_COMMITS = ['3a42f4e', 'b42d96ef', '5a7df2f6', '7b0213ac', 'e9a8ea2f'] as const;
 export type OldCommit = (typeof OLD_COMMITS)[number];
 
 /** `.ci/run` rolls an upgrade from this commit, and the release check from the others. */
-export const NEWEST_COMMIT: OldCommit = '7b0213ac';
+export const NEWEST_COMMIT: OldCommit = 'e9a8ea2f';
 
 /** The first release with each feature that the scenarios depend on. */
 const SINCE = {
@@ -35,6 +37,16 @@ const SINCE = {
   spreadByTarget: '7b0213ac',
   /** Today's way to hash a configuration. Only a build without it is reported as an earlier one. */
   configHash: '7b0213ac',
+  /** The log remembers retired clusters, renamed targets, edited rules and the sizes of long windows. */
+  changes: 'e9a8ea2f',
+  /** Forward computes the aggregates, at today's dates and by default once for each scrape. */
+  forwardAggregates: 'e9a8ea2f',
+  /** A new log stores its partition counts, and has at most eight merge partitions. */
+  firstLayout: 'e9a8ea2f',
+  /** A shard without series does not hold the watermark back after a takeover. */
+  emptyShards: 'e9a8ea2f',
+  /** It takes work over from today's build and hands it back without a repeat or a hole. */
+  exactHandover: 'e9a8ea2f',
 } as const satisfies Record<string, OldCommit>;
 
 export function has(commit: OldCommit, feature: keyof typeof SINCE): boolean {
@@ -46,6 +58,7 @@ const BUNDLERS: Partial<Record<OldCommit, string>> = {
   b42d96ef: 'tools/bundle.mjs',
   '5a7df2f6': 'tools/build/bundle.mjs',
   '7b0213ac': 'tools/build/bundle.mjs',
+  e9a8ea2f: 'tools/build/bundle.mjs',
 };
 
 /** The oldest commit has no bundler, and starts several times as slowly from single modules. */
@@ -92,13 +105,22 @@ export function oldBuild(commit: OldCommit): OldBuild {
 async function build(commit: OldCommit, root: string): Promise<void> {
   const run = (command: string, ...args: string[]): Promise<unknown> =>
     promisify(execFile)(command, args, { cwd: root, env: { ...process.env, ...withExtraCertificates() } });
+  const extract = async (archive: string): Promise<void> => {
+    await run('tar', '-xf', archive);
+    await rm(join(root, archive));
+  };
   await run('git', '-C', ROOT, 'archive', `--output=${root}/source.tar`, commit).catch((cause: unknown) => {
     throw new Error(`cannot read commit ${commit}: run "git fetch --unshallow" if the clone is shallow`, { cause });
   });
-  await run('tar', '-xf', 'source.tar');
-  await rm(join(root, 'source.tar'));
+  await extract('source.tar');
   const flags = ['--workspace=services/tandem', '--omit=dev', '--ignore-scripts', '--no-audit', '--prefer-offline'];
-  await run('npm', 'ci', ...flags);
+  // A copy takes a fraction of the CPU that npm needs to unpack the same files.
+  const libraries = installedLibraries(root);
+  if (libraries === undefined) await run('npm', 'ci', ...flags);
+  else {
+    await run('tar', '-cf', 'libraries.tar', '--exclude=*.d.ts', '--exclude=*.map', '-C', ROOT, ...libraries);
+    await extract('libraries.tar');
+  }
   const bundler = BUNDLERS[commit];
   if (bundler !== undefined) {
     await run(process.execPath, bundler);

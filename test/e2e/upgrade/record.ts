@@ -1,9 +1,9 @@
 // Runs an old build and saves what it offers and what it stores. test/README.md has the command.
-import { execFileSync } from 'node:child_process';
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { dirname, join } from 'node:path';
 
+import type { Log } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { openKafkaLog } from '@tandem/log/kafka';
 import {
@@ -22,15 +22,24 @@ import { Recorder } from '../../harness/servers/recorder.ts';
 import { settleAll } from '../../harness/stage/cleanup.ts';
 import { getJson } from '../../harness/stage/query.ts';
 import { metric, untilSeen } from '../../harness/stage/tandem-api.ts';
-import { type Driver, fixturesOf, type Recording } from './fixtures.ts';
-import { countFormats } from './formats.ts';
+import {
+  addedGroup,
+  FIRST_NAMES,
+  incompleteUntil,
+  RETIRED,
+  RETIRED_GROUP,
+  RETIRED_SCRAPES,
+  RetiredCluster,
+} from './changes.ts';
+import { type Driver, type FixtureName, fixturesOf, MANY_PARTITIONS, pack, type Recording } from './fixtures.ts';
+import { countFormats, countPartitionedFormats } from './formats.ts';
 import { auditOf, HeldWork, recordedGroups, ruleAlerts, ThrottlingRecorder } from './held-work.ts';
 import { has, OLD_COMMITS, oldBuild, type OldCommit } from './old-build.ts';
 import { FAULTY_CLUSTERS, OpenWork, scrapesIn, SLOW_EVERY } from './open-work.ts';
 import { aggregatesIn, RuledTenant, TENANT_RULES } from './own-clocks.ts';
 import { type PastClock, pastClock } from './past-clock.ts';
 import { rollupsIn, Scrapes } from './scrapes.ts';
-import { Site, untilFlushed } from './site.ts';
+import { Site, type SiteOptions, untilFlushed } from './site.ts';
 import { referenceOf, surfaceOf } from './surface.ts';
 
 const named = OLD_COMMITS.find((known) => known === process.argv[2]);
@@ -42,9 +51,12 @@ const FIXTURES = fixturesOf(commit);
 const HAS_OPEN_WORK = has(commit, 'openWork');
 const HAS_HELD_WORK = has(commit, 'heldWork');
 const HAS_OWN_CLOCKS = has(commit, 'ownClocks');
+const HAS_CHANGES = has(commit, 'changes');
 
 /** A fixture is older than every retention from the start, so a test that depends on its age fails at once. */
 const RECORDED_AT_MS = Date.parse('2024-01-01T12:00:00Z');
+/** Dedup's next owner waits for each cluster that has sent in the last two minutes, even if it is retired. */
+const SILENCE_MS = 130_000;
 const REPORTS = [
   'ha history prod --json',
   'ha ledger prod --json',
@@ -75,7 +87,7 @@ async function record(driver: Driver, site: Site): Promise<void> {
   const throttling = site.own(await new ThrottlingRecorder().start());
   const reduced = site.own(await new Recorder().start());
   const webhook = site.own(await Webhook.start());
-  await site.configure({
+  const options: SiteOptions = {
     commit,
     clock,
     groups: recordedGroups(commit),
@@ -89,11 +101,13 @@ async function record(driver: Driver, site: Site): Promise<void> {
       ...(HAS_OWN_CLOCKS && { reduced: reduced.writeUrl }),
     },
     webhook,
-  });
+  };
+  await site.configure({ ...options, ...(HAS_CHANGES && { targetNames: FIRST_NAMES }) });
   await site.run('topics create', OLD_TANDEM);
   const openWork = HAS_OPEN_WORK ? new OpenWork() : undefined;
   const ruled = HAS_OWN_CLOCKS ? new RuledTenant() : undefined;
-  const others = [openWork, HAS_HELD_WORK ? new HeldWork() : undefined, ruled].filter((other) => other !== undefined);
+  const held = HAS_HELD_WORK ? new HeldWork() : undefined;
+  const others = [openWork, held, ruled].filter((other) => other !== undefined);
   // On empty partitions rollup would follow the wall clock, and seal the long window before it has its sample.
   const ingest = await site.launch('ingest', OLD_TANDEM);
   const scrapes = new Scrapes(clock.now(), { others, now: clock.now });
@@ -101,7 +115,7 @@ async function record(driver: Driver, site: Site): Promise<void> {
   await ingest.stop();
   const up = await site.launch('up', OLD_TANDEM);
   await site.raiseAlerts(up.url);
-  const seen = await runPipeline(up, { site, scrapes, openWork, store, throttling, reduced, webhook });
+  const seen = await runPipeline(up, { site, options, scrapes, openWork, store, throttling, reduced, webhook });
   const delivered = scrapes.count;
   const lastRollupMs = rollupsIn(store).at(-1)?.timestampMs ?? 0;
   if (HAS_OPEN_WORK) {
@@ -110,7 +124,7 @@ async function record(driver: Driver, site: Site): Promise<void> {
   }
   await leaveBacklog(site, scrapes);
   const reports = await collect(REPORTS, async (command) => JSON.parse(await site.run(command, OLD_TANDEM)) as object);
-  const formats = HAS_HELD_WORK && { formats: await formatsIn(site, clock, kafka?.brokers) };
+  const formats = HAS_HELD_WORK && { formats: await countFormats(await openLog(site, clock, kafka?.brokers), commit) };
   await kafka?.kill();
   await save(driver, {
     firstScrapeMs: scrapes.firstMs,
@@ -125,13 +139,56 @@ async function record(driver: Driver, site: Site): Promise<void> {
     ...formats,
     redis: await hashesOf(redis),
   } satisfies Recording);
-  // A broker rebuilds its indexes, which take 10 MB each.
-  const flags = ['--exclude=*index', '--owner=0', '--group=0', '-C', kafka ? dirname(kafka.dataPath) : site.dir];
-  execFileSync('tar', ['-czf', join(FIXTURES, `${driver}.tar.gz`), ...flags, 'data']);
+  pack(commit, driver, kafka ? dirname(kafka.dataPath) : site.dir);
+}
+
+/**
+ * Many partitions cost CPU at every evaluation, so this log has little else. It does have the retired cluster, which
+ * holds the watermark back for the whole patience. The other logs need a long patience for their pauses.
+ */
+async function recordPartitioned(site: Site): Promise<void> {
+  const clock = await pastClock(RECORDED_AT_MS);
+  const store = site.own(await new Recorder().start());
+  const webhook = site.own(await Webhook.start());
+  const targets = { store: store.writeUrl };
+  await site.configure({
+    commit,
+    clock,
+    partitions: MANY_PARTITIONS,
+    patience: '1m',
+    groups: RETIRED_GROUP,
+    servers: undefined,
+    targets,
+    webhook,
+  });
+  const up = await site.launch('up', OLD_TANDEM);
+  const scrapes = new Scrapes(clock.now(), { others: [new RetiredCluster()], now: clock.now });
+  await scrapes.sendUntil(up.url, 'the last scrape of a cluster', () => scrapes.count >= RETIRED_SCRAPES);
+  const silentAtMs = Date.now() + SILENCE_MS;
+  await scrapes.sendUntil(up.url, 'its silence', () => Date.now() > silentAtMs);
+  await site.run(`ha retire ${RETIRED} --timeout=1m`, OLD_TANDEM);
+  await scrapes.sendUntilRolledUp(up.url, store);
+  await scrapes.untilDelivered(store);
+  await up.stop();
+  const delivered = scrapes.count;
+  await leaveBacklog(site, scrapes);
+  await save('partitioned', {
+    firstScrapeMs: scrapes.firstMs,
+    endedAtMs: clock.now(),
+    scrapes: scrapes.count,
+    delivered,
+    lastRollupMs: rollupsIn(store).at(-1)?.timestampMs ?? 0,
+    formats: await countPartitionedFormats(await openLog(site, clock)),
+    reports: {},
+    responses: {},
+    redis: {},
+  } satisfies Recording);
+  pack(commit, 'partitioned', site.dir);
 }
 
 interface Stage {
   readonly site: Site;
+  readonly options: SiteOptions;
   readonly scrapes: Scrapes;
   readonly openWork: OpenWork | undefined;
   readonly store: Recorder;
@@ -140,15 +197,18 @@ interface Stage {
   readonly webhook: Webhook;
 }
 
-async function runPipeline(up: TandemPeer, stage: Stage): Promise<Pick<Recording, 'responses' | 'held'>> {
-  const { site, scrapes, store, throttling } = stage;
+async function runPipeline(up: TandemPeer, stage: Stage): Promise<Pick<Recording, 'responses' | 'held' | 'windows'>> {
+  const { site, options, scrapes, store, throttling } = stage;
   await scrapes.send(up.url);
   await untilSeen(up.url, 'prod', 'b');
   await scrapes.sendUntilRolledUp(up.url, store);
-  await site.run('ha pin prod b --why=maintenance', OLD_TANDEM);
+  // This renames two targets and adds a group. Before the first roll-up, the group would count as having always run.
+  if (HAS_CHANGES) await site.reload(up, { ...options, groups: options.groups + addedGroup(1) });
+  await site.run('ha pin prod b --why=maintenance --timeout=1m', OLD_TANDEM);
   await scrapes.sendUntilRolledUp(up.url, store);
   if (HAS_HELD_WORK) await untilPagedAndAudited(stage, up.url);
   if (HAS_OWN_CLOCKS) await untilAggregatedAndRuled(stage, up.url);
+  if (HAS_CHANGES) await scrapes.sendUntil(up.url, 'the added rules', () => rollupsIn(store, 'added').length > 0);
   await openFaults(stage, up.url);
   await scrapes.untilDelivered(store);
   if (HAS_HELD_WORK) await scrapes.untilDelivered(throttling);
@@ -160,8 +220,10 @@ async function runPipeline(up: TandemPeer, stage: Stage): Promise<Pick<Recording
   });
   const responses = await collect(PATHS, async (path) => (await getJson(up.url + path)) as object);
   const held = HAS_HELD_WORK && { held: { alerts: await ruleAlerts(up.url), audit: await auditOf(up.url) } };
+  const windowBytes = await metric(up.url, 'tandem_rollup_long_window_stored_bytes');
+  const windows = HAS_CHANGES && { windows: { incompleteUntil: await incompleteUntil(up.url), windowBytes } };
   await up.stop();
-  return { responses, ...held };
+  return { responses, ...held, ...windows };
 }
 
 /** The audit has its first result after two minutes. */
@@ -176,10 +238,10 @@ async function untilAggregatedAndRuled({ scrapes, store, reduced }: Stage, url: 
 }
 
 /** Today's build reads a copy of the data folder, so that it leaves no trace in the fixture. */
-async function formatsIn(site: Site, { now }: PastClock, brokers?: readonly string[]): Promise<Record<string, number>> {
-  if (brokers !== undefined) return countFormats(site.own(await openKafkaLog({ brokers, clientId: 'record' })), commit);
+async function openLog(site: Site, { now }: PastClock, brokers?: readonly string[]): Promise<Log> {
+  if (brokers !== undefined) return site.own(await openKafkaLog({ brokers, clientId: 'record' }));
   await cp(join(site.dir, 'data/log'), join(site.dir, 'copy'), { recursive: true });
-  return countFormats(site.own(await openEmbeddedLog({ path: join(site.dir, 'copy'), now })), commit);
+  return site.own(await openEmbeddedLog({ path: join(site.dir, 'copy'), now }));
 }
 
 /** Starts a failover and a fill. It returns before the slow series' next scrape, so that one is still to be joined. */
@@ -188,7 +250,7 @@ async function openFaults({ site, scrapes, openWork, store }: Stage, url: string
   await scrapes.sendUntil(url, 'a scrape of the slow series', () => scrapes.count % SLOW_EVERY === 1);
   openWork.faults = { firstScrape: scrapes.count, recoveredScrape: Infinity };
   await scrapes.sendUntil(url, 'three scrapes', () => scrapes.count % SLOW_EVERY === 4);
-  await site.run('ha failover seam b', OLD_TANDEM);
+  await site.run('ha failover seam b --timeout=1m', OLD_TANDEM);
   await scrapes.sendUntil(url, 'two more scrapes', () => scrapes.count % SLOW_EVERY === 6);
   for (const cluster of FAULTY_CLUSTERS) {
     await until(() => scrapesIn(store, cluster, 'fast').at(-1) === scrapes.count - 1, {
@@ -234,10 +296,15 @@ function save(name: string, content: object): Promise<void> {
 await OLD_BUILD.acquire();
 await mkdir(FIXTURES, { recursive: true });
 await save('surface', surfaceOf(referenceOf(OLD_BUILD.root)));
+const all: readonly FixtureName[] = has(commit, 'firstLayout')
+  ? ['embedded', 'kafka', 'partitioned']
+  : ['embedded', 'kafka'];
+const wanted = all.filter((name) => name === (process.argv[3] ?? name));
+if (wanted.length === 0) throw new Error(`cannot record: name none or one of the fixtures ${all.join(', ')}`);
 await settleAll(
-  (['embedded', 'kafka'] as const).map(async (driver) => {
+  wanted.map(async (name) => {
     const site = new Site();
-    await record(driver, site).finally(() => site.stop());
-    process.stdout.write(`recorded ${driver}\n`);
+    await (name === 'partitioned' ? recordPartitioned(site) : record(name, site)).finally(() => site.stop());
+    process.stdout.write(`recorded ${name}\n`);
   }),
 );

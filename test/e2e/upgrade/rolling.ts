@@ -14,8 +14,9 @@ import { settleAll } from '../../harness/stage/cleanup.ts';
 import { clusterStatus, metric, untilSeen } from '../../harness/stage/tandem-api.ts';
 import { type RuleAlert, ruleAlerts } from './held-work.ts';
 import { has, oldBuild, type OldCommit } from './old-build.ts';
+import { judgeRollout } from './rollout-judge.ts';
 import { ORDER, Rollout } from './rollout.ts';
-import { CLUSTERS, rollupsIn } from './scrapes.ts';
+import { rollupsIn } from './scrapes.ts';
 import { Site, untilFlushed } from './site.ts';
 
 const TIMEOUT_MS = 900_000;
@@ -74,7 +75,7 @@ async function startOld(
   const prefix = uniquePrefix('upgrade');
   const groups = READING_GROUP + (hasAlertingRules ? ALERTING_GROUP : '');
   // By target, one shard would have no series. After each takeover, 7b0213ac holds the watermark back for such a shard.
-  const spreadBy = has(commit, 'spreadByTarget') ? 'series' : undefined;
+  const spreadBy = has(commit, 'spreadByTarget') && !has(commit, 'emptyShards') ? 'series' : undefined;
   await site.configure({ commit, servers, prefix, spreadBy, groups, targets: { store: store.writeUrl }, webhook });
   await site.run('topics create', oldTandem);
   const rollout = new Rollout(site, store, webhook);
@@ -126,7 +127,7 @@ async function expectUpgraded(stage: Stage): Promise<void> {
 
 /** Waits for the roll-ups of all scrapes so far. That takes the watermark's delay, in which other checks can run. */
 async function expectNothingLost(
-  { site, store, webhook, rollout, oldAlerts }: Stage,
+  { commit, site, store, webhook, rollout, oldAlerts }: Stage,
   meanwhile?: () => Promise<void>,
 ): Promise<void> {
   const { scrapes } = rollout;
@@ -135,18 +136,14 @@ async function expectNothingLost(
   await rollout.flowPast(sinceMs);
   await scrapes.untilDelivered(store);
   expect(rollout.problems).toEqual([]);
-  for (const cluster of CLUSTERS) {
-    const stored = Array.from(store.samples(cluster), ([series, samples]) => [series, distinct(samples)] as const);
-    expect(new Map(stored)).toEqual(scrapes.expected());
-  }
-  const results = distinct(rollupsIn(store));
-  expect(results).toEqual(scrapes.expectedRollups(results[0]?.timestampMs ?? 0, results.length));
   await until(() => counted(store).some(({ timestampMs }) => timestampMs > sinceMs), { what: 'the reading group' });
   await site.resolveAlert(rollout.url('alerts'));
   await webhook.waitForDeliveries('Notified', 2);
-  expect(webhook.about('Notified')).toMatchObject([{ status: 'firing' }, { status: 'resolved' }]);
-  expect(webhook.about('Firing')).toMatchObject(oldAlerts === undefined ? [] : [{ status: 'firing' }]);
-  expect(webhook.deliveries).toHaveLength(2 + webhook.about('Firing').length);
+  const pages = webhook.deliveries.map(({ status, alerts }) => `${alerts[0]?.labels['alertname']} ${status}`);
+  const duePages = [...(oldAlerts === undefined ? [] : ['Firing firing']), 'Notified firing', 'Notified resolved'];
+  const findings = judgeRollout({ commit, scrapes, store, rolledUpMs: sinceMs, pages, duePages });
+  findings.excuses.print(`the upgrade from ${commit}`);
+  expect(findings.lines).toEqual([]);
 }
 
 async function expectRollingUpgrade(site: Site, commit: OldCommit): Promise<void> {

@@ -54,7 +54,7 @@ export class Rollout {
     // No sample passes through alerts.
     if (service !== 'alerts') await this.flow();
     await this.scrapes.untilDelivered(this.#store);
-    // The old build of forward does not commit before a partition moves.
+    // Whether forward may repeat a sample depends on the old build, so the judge decides that at the end.
     if (service === 'forward') return;
     this.problems.push(...this.#store.disorder.slice(repeats).map((sample) => `${service} repeated ${sample}`));
   }

@@ -50,6 +50,7 @@ export class Scrapes {
   readonly firstMs: number;
   readonly #others: NonNullable<ScrapesOptions['others']>;
   readonly #now: () => number;
+  #leastPauseMs = SEND_PAUSE_MS;
   count: number;
 
   constructor(firstMs: number, { count = 0, others = [], now = Date.now }: ScrapesOptions = {}) {
@@ -65,7 +66,12 @@ export class Scrapes {
 
   /** The time until the next scrape is due. */
   get pauseMs(): number {
-    return Math.max(SEND_PAUSE_MS, this.newestMs + INTERVAL_MS - this.#now());
+    return Math.max(this.#leastPauseMs, this.newestMs + INTERVAL_MS - this.#now());
+  }
+
+  /** Later scrapes come an interval apart, however far they are behind the clock. */
+  stopCatchingUp(): void {
+    this.#leastPauseMs = INTERVAL_MS;
   }
 
   /** Replica `a` sends remote write 1.0, and `b` sends 2.0. Pass an earlier number to repeat a scrape. */

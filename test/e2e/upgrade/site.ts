@@ -19,16 +19,21 @@ const TARGET_KEYS: Readonly<Record<string, object>> = {
   reduced: { aggregate_interval: '1s', aggregate: [{ match: ['scrape_number'], without: ['id'], type: 'counter' }] },
 };
 
-interface SiteOptions {
+export interface SiteOptions {
   /** The configuration uses the features of this commit. */
   readonly commit: OldCommit;
   /** Without them, the log and the leases are embedded. */
   readonly servers: { readonly brokers: readonly string[]; readonly redisUrl: string } | undefined;
   readonly prefix?: string;
+  readonly partitions?: number;
+  /** How long a silent cluster holds the watermark back. The default outlasts every scenario. */
+  readonly patience?: string | undefined;
   /** What is hashed into the shards of the spread cluster, if not the default. */
   readonly spreadBy?: 'series' | undefined;
   /** Write URLs by target name. */
   readonly targets: Readonly<Record<string, string>>;
+  /** The names that the configuration gives to some of the targets instead. */
+  readonly targetNames?: Readonly<Record<string, string>>;
   readonly webhook: Webhook;
   readonly clock?: PastClock;
   /** Rule groups beside {@link RULES}. */
@@ -45,11 +50,12 @@ receivers: [{ name: team, webhook_configs: [{ url: "${url}" }] }]
 }
 
 /** A rule group is known by the absolute path of its file, and `/proc/self/cwd` is the same path in every folder. */
-function tandemConfig({ commit, servers, prefix = 'tandem.', spreadBy, targets, tenantRules }: SiteOptions): string {
+function tandemConfig(options: SiteOptions): string {
+  const { commit, servers, prefix = 'tandem.', partitions = 2, spreadBy, targets, targetNames, tenantRules } = options;
   const hasHeldWork = has(commit, 'heldWork');
   return JSON.stringify({
     stream: {
-      partitions: 2,
+      partitions,
       ...(has(commit, 'compact') && { encoding: 'compact' }),
       spread: [{ cluster: 'wide', shards: 2, by: spreadBy }],
       ...(servers && {
@@ -60,7 +66,7 @@ function tandemConfig({ commit, servers, prefix = 'tandem.', spreadBy, targets, 
     ...(servers && { lease: { driver: 'redis', redis: { url: servers.redisUrl, key_prefix: prefix } } }),
     dedup: {
       watermark_delay: `${WATERMARK_DELAY_MS}ms`,
-      watermark_patience: '10m',
+      watermark_patience: options.patience ?? '10m',
       failover_timeout: '5m',
       handover: false,
       // The first result of the audit waits for this window.
@@ -78,7 +84,7 @@ function tandemConfig({ commit, servers, prefix = 'tandem.', spreadBy, targets, 
     },
     forward: {
       targets: Object.entries(targets).map(([name, url]) => ({
-        name,
+        name: targetNames?.[name] ?? name,
         url,
         ...(hasHeldWork && { tenant_header: TENANT_HEADER }),
         ...(has(commit, 'ownClocks') && TARGET_KEYS[name]),
@@ -103,6 +109,14 @@ export class Site {
     await writeFile(join(this.dir, 'rules.yml'), RULES + options.groups);
     if (options.tenantRules !== undefined) await writeFile(join(this.dir, 'tenant.yml'), options.tenantRules);
     await writeFile(join(this.dir, 'alertmanager.yml'), alertmanagerConfig(options.webhook));
+  }
+
+  /** Gives a running `tandem up` another configuration. */
+  async reload(up: TandemPeer, options: SiteOptions): Promise<void> {
+    await this.configure(options);
+    await writeFile(join(this.dir, 'up.yaml'), this.#config);
+    process.kill(up.process.pid, 'SIGHUP');
+    await up.process.waitFor(() => up.process.output.text.includes('reloaded'), { what: 'the reload' });
   }
 
   /** Makes a server or process end with the site. */

@@ -28,13 +28,14 @@ import { settleAll } from '../../harness/stage/cleanup.ts';
 import { getJson } from '../../harness/stage/query.ts';
 import { clusterStatus, metric } from '../../harness/stage/tandem-api.ts';
 import { readTopic } from '../../harness/stage/topics.ts';
+import { addedGroup, incompleteUntil } from './changes.ts';
 import { oldSurface, type Recording, unpack } from './fixtures.ts';
 import { auditOf, HeldWork, recordedGroups, ruleAlerts, THROTTLED } from './held-work.ts';
 import { has, type OldCommit } from './old-build.ts';
 import { FAULTY_CLUSTERS, OpenWork, scrapesIn, SLOW_EVERY, SUBQUERY_STEPS } from './open-work.ts';
 import { aggregatesIn, RuledTenant } from './own-clocks.ts';
 import { faketime, type PastClock, pastClock } from './past-clock.ts';
-import { CLUSTERS, rollupsIn, Scrapes } from './scrapes.ts';
+import { CLUSTERS, rollupsIn, Scrapes, WATERMARK_DELAY_MS } from './scrapes.ts';
 import { RULED, Site, untilFlushed } from './site.ts';
 
 const LOGS = [
@@ -45,12 +46,19 @@ const LOGS = [
 /** A view and an action of the console, for the routes that take a name. */
 const NAMED: Readonly<Record<string, string>> = { views: 'session', actions: 'steerPair' };
 
+/** The broker lives for a minute, in which no segment expires or can be compacted. */
+const UNTIDY = {
+  'log.retention.check.interval.ms': '600000',
+  'log.cleaner.backoff.ms': '600000',
+  'replica.high.watermark.checkpoint.interval.ms': '600000',
+};
+
 async function restoreServers(
   site: Site,
   old: Recording,
   { env }: PastClock,
 ): Promise<{ brokers: readonly string[]; redisUrl: string }> {
-  const { brokers } = site.own(await startKafka({ dataFrom: join(site.dir, 'data'), env }));
+  const { brokers } = site.own(await startKafka({ dataFrom: join(site.dir, 'data'), env, properties: UNTIDY }));
   const { port } = site.own(await startRedisServer({ name: 'redis' }));
   for (const [key, fields] of Object.entries(old.redis)) await redisCommand({ port }, 'HSET', key, ...fields);
   return { brokers, redisUrl: `redis://127.0.0.1:${port}` };
@@ -87,6 +95,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
     const hasHeldWork = has(commit, 'heldWork');
     const reduced = new Recorder();
     const hasOwnClocks = has(commit, 'ownClocks');
+    const hasChanges = has(commit, 'changes');
     const rawTargets = { store, down, rejecting, ...(hasHeldWork && { throttling }) };
     const targets = { ...rawTargets, ...(hasOwnClocks && { reduced }) };
     const reports: Record<string, unknown> = {};
@@ -97,6 +106,8 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
     let leases: LeaseStore;
     let oldLeases: Awaited<ReturnType<LeaseStore['list']>>;
     let scrapes: Scrapes;
+    /** The time of the third scrape that today's build receives. */
+    let pastUpgradeMs: number;
     let url: string;
     let clock: PastClock;
     let audit: object | null;
@@ -111,7 +122,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       const urls = Object.fromEntries(Object.entries(targets).map(([name, { writeUrl }]) => [name, writeUrl]));
       // The tenant's file is broken, so its rule can only come from the last good version in the log.
       const tenantRules = hasOwnClocks ? 'groups: [' : undefined;
-      const groups = recordedGroups(commit);
+      const groups = recordedGroups(commit) + (hasChanges ? addedGroup(2) : '');
       await site.configure({ commit, clock, servers, targets: urls, webhook, groups, tenantRules });
 
       await settleAll(
@@ -146,9 +157,15 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
         ...(old.ownClocks ? [new RuledTenant()] : []),
       ];
       scrapes = new Scrapes(old.firstScrapeMs, { count: old.scrapes, others, now: clock.now });
+      pastUpgradeMs = scrapes.newestMs + 3000;
       // The slow series must be scraped again, and the lost target must recover.
       while (scrapes.count < (old.faults?.recoveredScrape ?? 0) + SLOW_EVERY) await scrapes.send(url);
-      await scrapes.sendUntilRolledUp(url, store);
+      // This takes the watermark past the upgrade, also for the late cluster. It may trail a backlog by half a minute,
+      // and more scrapes do not shorten that.
+      while (scrapes.newestMs < pastUpgradeMs + 2 * WATERMARK_DELAY_MS) await scrapes.send(url);
+      scrapes.stopCatchingUp();
+      const isRolledUp = (): boolean => rollupsIn(store).some(({ timestampMs }) => timestampMs > pastUpgradeMs);
+      await scrapes.sendUntil(url, 'a roll-up of new scrapes', isRolledUp);
       if (hasHeldWork) {
         const isPaged = (): boolean => ['Beginning', 'Ending'].every((name) => webhook.about(name).length > 0);
         if (!isPaged()) await scrapes.sendUntil(url, 'the pages of the rules', isPaged);
@@ -157,6 +174,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
     });
     afterAll(() => site.stop());
 
+    // Where the old build has renamed `store`, only the log's list of targets leads to its position.
     test.each(CLUSTERS)('each target gets the samples of %s that it lacked, once and in order', (cluster) => {
       expect(store.samples(cluster)).toEqual(scrapes.expected(old.delivered));
       expect(down.samples(cluster)).toEqual(scrapes.expected());
@@ -298,8 +316,8 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
 
       test('an aggregated counter goes on from its last value, and its raw series stay away', async () => {
         const { timestampMs = 0, value = 0 } = old.ownClocks?.lastAggregate ?? {};
-        // Aggregates are now dated eight seconds later.
-        const isPastUpgrade = (): boolean => (aggregatesIn(reduced).at(-1)?.timestampMs ?? 0) > old.endedAtMs + 8000;
+        // Forward dates aggregates eight seconds later than rollup did.
+        const isPastUpgrade = (): boolean => (aggregatesIn(reduced).at(-1)?.timestampMs ?? 0) > pastUpgradeMs + 8000;
         await scrapes.sendUntil(url, 'aggregates of new scrapes', isPastUpgrade);
         // Each of six series grows by 1 in a second.
         const samples = aggregatesIn(reduced);
@@ -307,9 +325,29 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
         const stepsMs = samples.map(
           (sample, index) => sample.timestampMs - (samples[index - 1]?.timestampMs ?? timestampMs),
         );
-        expect(stepsMs.filter((stepMs) => stepMs !== 1000)).toEqual([9000]);
+        expect(stepsMs.filter((stepMs) => stepMs !== 1000)).toEqual(has(commit, 'forwardAggregates') ? [] : [9000]);
         // The raw series get only the stale markers that hand them over.
         expect([...reduced.samples('prod').values()].filter(({ length }) => length > 0)).toHaveLength(1);
+      });
+    }
+
+    if (has(commit, 'forwardAggregates')) {
+      test('no total of the aggregates begins anew', async () => {
+        expect(await metric(url, 'tandem_forward_aggregated_samples_total')).toBeGreaterThan(0);
+        expect(await metric(url, 'tandem_forward_aggregate_restarts_total')).toBe(0);
+      });
+    }
+
+    if (hasChanges) {
+      test('added rules keep their beginning through an edit of their labels or their expression', async () => {
+        await scrapes.sendUntil(url, 'the edited rules', () => rollupsIn(store, 'edition').at(-1)?.value === 2);
+        const time = await until(() => incompleteUntil(url), { what: 'the status of their reader', intervalMs: 250 });
+        expect(time).toBe(old.windows?.incompleteUntil);
+      });
+
+      test('the long windows keep their size', async () => {
+        expect(old.windows?.windowBytes).toBeGreaterThan(0);
+        expect(await metric(url, 'tandem_rollup_long_window_stored_bytes')).toBe(old.windows?.windowBytes);
       });
     }
 

@@ -3,16 +3,22 @@ import { ROOT } from '@tandem/testing';
 
 import { oldSurface } from './fixtures.ts';
 import { OLD_COMMITS } from './old-build.ts';
-import { everyKey, referenceOf, surfaceOf, withdrawn } from './surface.ts';
+import { everyKey, promisedBy, referenceOf, surfaceOf, withdrawn } from './surface.ts';
 
 const pages = [...referenceOf(ROOT), everyKey()];
 
+const today = surfaceOf(pages);
+
 describe.each(OLD_COMMITS)('what %s offered', (commit) => {
-  const before = oldSurface(commit);
+  const before = promisedBy(commit, oldSurface(commit));
 
   test('every command, flag, key, route, metric, topic and error code is still offered', () => {
-    expect(withdrawn(before, surfaceOf(pages))).toEqual([]);
+    expect(withdrawn(before, today)).toEqual([]);
   });
+});
+
+describe('the comparison with each release', () => {
+  const releases = OLD_COMMITS.map((commit) => promisedBy(commit, oldSurface(commit)));
 
   test.each([
     ['tandem ha pin', 'command tandem ha pin'],
@@ -27,7 +33,15 @@ describe.each(OLD_COMMITS)('what %s offered', (commit) => {
     ['compact', 'topic silences: compact'],
     ['TANDEM_LEASE_UNAVAILABLE', 'code TANDEM_LEASE_UNAVAILABLE'],
   ])('a change of %s would be noticed', (word, finding) => {
-    const changed = pages.map(({ path, text }) => ({ path, text: text.replaceAll(word, 'other') }));
-    expect(withdrawn(before, surfaceOf(changed))).toContain(finding);
+    const changed = surfaceOf(pages.map(({ path, text }) => ({ path, text: text.replaceAll(word, 'other') })));
+    for (const before of releases) expect(withdrawn(before, changed)).toContain(finding);
+  });
+
+  test.each([
+    ['key forward.targets[].aggregate_interval', 'default none'],
+    ['key forward.targets[].queue_config.sample_age_limit', 'accepts duration'],
+  ])('e9a8ea2f is held to all that it lists for the %s', (name, property) => {
+    const before = promisedBy('e9a8ea2f', oldSurface('e9a8ea2f'));
+    expect(withdrawn(before, { ...today, [name]: [] })).toContain(`${name}: ${property}`);
   });
 });

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { configKeys } from '@tandem/runtime/config';
 import { tandemSchema } from '@tandem/tandem';
 
+import { has, type OldCommit } from './old-build.ts';
+
 /** What users can rely on, such as `topic samples`, each with its properties, such as `retention 6h`. */
 export type Surface = Readonly<Record<string, readonly string[]>>;
 
@@ -83,16 +85,23 @@ const MISLISTED: Surface = {
   'key forward.targets[].queue_config.sample_age_limit': ['accepts false', 'default none'],
 };
 
-/** Its default of 30s gave wrong rates for other scrape intervals. Left out, it now follows those. */
+/** Its default of 30s gave wrong rates for other scrape intervals. Left out, it follows those since e9a8ea2f. */
 const CORRECTED: Surface = { 'key forward.targets[].aggregate_interval': ['accepts duration'] };
+
+/** Returns what a commit promised, which for some early ones is less than their reference lists. */
+export function promisedBy(commit: OldCommit, listed: Surface): Surface {
+  const amended: Surface = {
+    ...(commit === 'b42d96ef' && MISLISTED),
+    ...(!has(commit, 'forwardAggregates') && CORRECTED),
+  };
+  return Object.fromEntries(Object.entries(listed).map(([name, properties]) => [name, amended[name] ?? properties]));
+}
 
 /** Lists what `before` has and `after` lacks. */
 export function withdrawn(before: Surface, after: Surface): string[] {
   return Object.entries(before).flatMap(([name, properties]) => {
     const kept = after[name];
     if (kept === undefined) return [name];
-    return (MISLISTED[name] ?? CORRECTED[name] ?? properties)
-      .filter((property) => !kept.includes(property))
-      .map((property) => `${name}: ${property}`);
+    return properties.filter((property) => !kept.includes(property)).map((property) => `${name}: ${property}`);
   });
 }

@@ -1,91 +1,68 @@
-import { type TandemPeer, until } from '@tandem/testing';
-
-import { sampleKey } from '../../../harness/data/traced-samples.ts';
+import { sampleKey, type TracedSample } from '../../../harness/data/traced-samples.ts';
 import { Findings } from '../../../harness/judge/findings.ts';
 import { auditDeduped } from '../../../harness/judge/log/audit-deduped.ts';
 import { auditDelivery } from '../../../harness/judge/log/audit-delivery.ts';
 import { auditRollups } from '../../../harness/judge/log/audit-rollups.ts';
 import { auditSamples } from '../../../harness/judge/log/audit-samples.ts';
-import { type BodyRecord, type LogContents, readContents } from '../../../harness/judge/log/contents.ts';
-import type { NumberedSender } from '../../../harness/load/numbered-sender.ts';
-import { settleAll } from '../../../harness/stage/cleanup.ts';
-import { metric } from '../../../harness/stage/tandem-api.ts';
-import { RollupProgress, untilDeduped } from '../../../harness/stage/topics.ts';
+import type { BodyRecord, LogContents } from '../../../harness/judge/log/contents.ts';
+import type { SentLedger } from '../../../harness/load/ledger.ts';
+import type { Delivery } from '../../../harness/servers/flaky-receiver.ts';
 import { has, type OldCommit } from '../old-build.ts';
-import { FAILOVER_TIMEOUT_MS, PARTITIONS, type Stage, type Store } from './stage.ts';
 
-interface History {
+export const FAILOVER_TIMEOUT_MS = 10_000;
+export const PARTITIONS = 2;
+
+export interface History {
   readonly commit: OldCommit;
-  /** When each direction began, Unix ms. */
+  /** When each direction began, and when the last fault had ended, Unix ms. */
   readonly upgradeMs: number;
   readonly rollbackMs: number;
-  /** The evaluations that today's build counted as missed during the rollback. */
+  readonly healedMs: number;
+  /** The evaluations that were counted as missed during the rollback. */
   readonly missed: number;
+  /** The notifications that the scenario has called for, in order, such as `Later firing`. */
+  readonly duePages: readonly string[];
 }
 
-export function missedBy({ url }: TandemPeer): Promise<number> {
-  return metric(url, 'tandem_rollup_rule_group_iterations_missed_total');
+/** A cluster whose `scrape_number` counts its scrapes. The rule `number` records it. */
+export interface NumberedCluster {
+  readonly cluster: string;
+  /** The times of its acknowledged scrapes, by their numbers. */
+  readonly scrapesMs: readonly number[];
+  readonly wasSilent: boolean;
 }
 
-interface Verdict {
-  readonly findings: readonly string[];
-  readonly figures: string;
+/** What was sent, logged, stored and paged in an upgrade and its rollback. */
+export interface MixedRun extends History {
+  readonly ledger: SentLedger;
+  readonly numbered: readonly NumberedCluster[];
+  readonly contents: LogContents;
+  readonly deliveries: readonly Delivery[];
+  readonly badRequests: readonly string[];
+  readonly pages: readonly string[];
 }
 
-/** Ends the load, lets the release deliver the rest, and judges the log and the store. */
-export async function judge(stage: Stage, history: History): Promise<Verdict> {
-  const { commit, upgradeMs, rollbackMs } = history;
-  const { log, prefix, load, store } = stage;
-  const senders = Object.values(stage.senders);
-  await settleAll([load.stop(), ...senders.map((sender) => sender.stop())]);
-  await untilDeduped(log, prefix);
-  const dedupFindings = async (): Promise<Findings> => {
-    const findings = new Findings(has(commit, 'evenSeams') ? [] : ['two replicas within half an interval']);
-    auditDeduped(await readContents(log, prefix), FAILOVER_TIMEOUT_MS, findings);
-    return findings;
-  };
-  await until(async () => (await dedupFindings()).lines.length === 0, {
-    what: 'all of deduped',
-    intervalMs: 2000,
-  }).catch(() => undefined);
-  const progress = new RollupProgress(log, prefix);
-  const dueMs = await progress.dueMs(1000);
-  await until(async () => (await progress.recordedMs()) >= dueMs, { what: 'the last evaluation', intervalMs: 250 });
-  // Dedup may still hand on a standby's last samples, so each attempt reads the log again.
-  const { contents, forwarded, deliveries } = await until(
-    async () => {
-      const arrived = [...store.deliveries];
-      const keys = new Set(arrived.flatMap(({ samples }) => samples.map(sampleKey)));
-      const read = await readContents(log, prefix);
-      const rollups = read.rollups.map((record) => ({ ...record, partition: PARTITIONS + record.partition }));
-      const due = [...read.deduped, ...rollups];
-      const isDelivered = due.every(({ samples }) => samples.every((sample) => keys.has(sampleKey(sample))));
-      return isDelivered && { contents: read, forwarded: due, deliveries: arrived };
-    },
-    { what: 'everything of deduped and rollups in the store', intervalMs: 1000 },
-  );
-
-  const findings = await dedupFindings();
+export function judge(run: MixedRun): Findings {
+  const { commit, contents, ledger, pages, duePages } = run;
+  const findings = judgeDeduped(commit, contents);
   const ofLoad = withoutOtherTenants(contents);
-  auditSamples(ofLoad.samples, load.ledger, findings);
-  auditRollups({ ...ofLoad, rollups: settledRollups(ofLoad, history) }, findings);
-  auditDelivery(deliveries, forwarded, findings);
-  const missed = history.missed + (await missedBy(stage.old));
-  const holes = senders.flatMap((sender) => {
-    const own = judgeNumbers(sender, store, findings);
-    // A release does not know which evaluations today's build still owed to a cluster that was silent.
-    const isExcused = sender === stage.senders.late && missed > 0;
-    for (const atMs of own) if (!isExcused) findings.add('a hole in a rule', `${sender.options.cluster}@${atMs}`);
-    return own;
-  });
-  for (const refusal of load.ledger.refusals) findings.add('refused', refusal);
-  for (const problem of store.problems) findings.add('bad request at the store', problem);
-  const figures = [
-    `${load.ledger.entries.size} samples`,
-    `upgrade: ${describeArrivals(store, upgradeMs, rollbackMs)}`,
-    `rollback: ${describeArrivals(store, rollbackMs, Infinity)}, ${holes.length} results missing`,
-  ];
-  return { findings: findings.lines, figures: figures.join('; ') };
+  auditSamples(ofLoad.samples, ledger, findings);
+  auditRollups({ ...ofLoad, rollups: settledRollups(ofLoad, run, findings) }, findings);
+  const rollups = contents.rollups.map((record) => ({ ...record, partition: PARTITIONS + record.partition }));
+  auditDelivery(run.deliveries, [...contents.deduped, ...rollups], findings);
+  const stored = run.deliveries.flatMap(({ samples }) => samples);
+  judgeRepeats(commit, stored, findings);
+  for (const cluster of run.numbered) judgeNumbers(cluster, stored, run, findings);
+  for (const refusal of ledger.refusals) findings.add('refused', refusal);
+  for (const problem of run.badRequests) findings.add('bad request at the store', problem);
+  if (pages.join() !== duePages.join()) findings.add('not the pages that were due', `[${pages.join(', ')}]`);
+  return findings;
+}
+
+export function judgeDeduped(commit: OldCommit, contents: LogContents): Findings {
+  const findings = new Findings(has(commit, 'evenSeams') ? [] : ['two replicas within half an interval']);
+  auditDeduped(contents, FAILOVER_TIMEOUT_MS, findings);
+  return findings;
 }
 
 function withoutOtherTenants(contents: LogContents): LogContents {
@@ -99,61 +76,77 @@ function withoutOtherTenants(contents: LogContents): LogContents {
   };
 }
 
-/**
- * Returns the results to judge. It leaves out three kinds:
- * - those for times after the last watermark;
- * - exact repeats since the rollback, because the old build resumes all rules at the slowest cluster's time;
- * - those from before the upgrade, because the old build's first results lack any cluster that has not yet sent.
- */
-function settledRollups(contents: LogContents, { upgradeMs, rollbackMs }: History): LogContents['rollups'] {
-  const { rollups, watermarks } = contents;
-  const sinceUpgrade = rollups.filter(({ appendedMs }) => appendedMs >= upgradeMs).flatMap(({ samples }) => samples);
-  const firstMs = Math.min(...sinceUpgrade.map(({ timestampMs }) => timestampMs));
-  const lastMs = Math.min(...new Map(watermarks.map((one) => [one.partition, one.watermarkMs])).values());
+/** Returns the results to judge, and counts the others as excused. */
+function settledRollups(contents: LogContents, history: History, { excuses }: Findings): LogContents['rollups'] {
+  const { commit, rollbackMs } = history;
+  const firstMs = firstJudgedMs(contents, history);
+  const lastMs = Math.min(...new Map(contents.watermarks.map((one) => [one.partition, one.watermarkMs])).values());
   const known = new Set<string>();
-  return rollups.flatMap((record) => {
+  return contents.rollups.flatMap((record) => {
+    // An early build resumes all rules at the slowest cluster's time.
+    const mayRepeat = !has(commit, 'exactHandover') && record.appendedMs >= rollbackMs;
     const samples = record.samples.filter(({ series, timestampMs, value }) => {
       const text = `${series}@${timestampMs}=${value}`;
-      const isExcused = known.has(text) && record.appendedMs >= rollbackMs;
+      const isRepeat = mayRepeat && known.has(text);
       known.add(text);
-      return timestampMs <= lastMs && !isExcused;
+      if (isRepeat) excuses.add('a result that an early build recorded again');
+      else if (timestampMs > lastMs) excuses.add('a result ahead of the last watermark');
+      return !isRepeat && timestampMs <= lastMs;
     });
-    return samples.some(({ timestampMs }) => timestampMs >= firstMs) ? { ...record, samples } : [];
+    if (samples.some(({ timestampMs }) => timestampMs >= firstMs)) return { ...record, samples };
+    excuses.add('a result from the start of the installation', samples.length);
+    return [];
   });
 }
 
-/** The store has every scrape that was acknowledged, and right results. Returns the times that lack a result. */
-function judgeNumbers(sender: NumberedSender, store: Store, findings: Findings): readonly number[] {
-  const numbersOf = (name: string): ReadonlySet<number> => {
-    const series = `${sender.options.cluster}/${name}`;
-    const samples = store.samples(series);
-    for (const { timestampMs, value } of samples)
-      if (timestampMs !== sender.timeOf(value)) findings.add('a wrong value', `${series}@${timestampMs}=${value}`);
-    if (samples.length === 0) findings.add('a series is missing', series);
-    return new Set(samples.map(({ value }) => value));
-  };
-  const all = Array.from({ length: sender.acknowledged }, (_, number) => number);
-  const scrapes = numbersOf('scrape_number');
-  for (const number of all) if (!scrapes.has(number)) findings.add('lost', `${sender.options.cluster} ${number}`);
-  const results = numbersOf('number');
-  const due = all.slice(Math.min(...results), Math.max(...results));
-  return due.flatMap((number) => (results.has(number) ? [] : sender.timeOf(number)));
+/**
+ * Rules cannot wait for a series that has never been sent, so results count once the log has every series. Those of an
+ * early build count from the upgrade on.
+ */
+function firstJudgedMs({ samples, rollups }: LogContents, { commit, upgradeMs }: History): number {
+  const sinceUpgrade = rollups.filter(({ appendedMs }) => appendedMs >= upgradeMs).flatMap((record) => record.samples);
+  const upgradedMs = Math.min(...sinceUpgrade.map(({ timestampMs }) => timestampMs));
+  if (!has(commit, 'exactHandover')) return upgradedMs;
+  const arrivedMs = new Map<string, number>();
+  for (const record of samples.toReversed())
+    for (const { series, replica } of record.samples) arrivedMs.set(`${series} ${replica}`, record.appendedMs);
+  return Math.min(upgradedMs, Math.max(...arrivedMs.values()));
 }
 
-/** Says how many samples the store got again in a period, and how late those of the steady sender came at worst. */
-function describeArrivals({ deliveries, arrivedMs }: Store, fromMs: number, untilMs: number): string {
+/** Nothing crashes, so the store gets nothing twice. */
+function judgeRepeats(commit: OldCommit, stored: readonly TracedSample[], findings: Findings): void {
   const known = new Set<string>();
-  let repeats = 0;
-  let delayMs = 0;
-  for (const [at, { samples }] of deliveries.entries()) {
-    const atMs = arrivedMs[at] ?? -Infinity;
-    for (const sample of samples) {
-      const isRepeat = known.has(sampleKey(sample));
-      known.add(sampleKey(sample));
-      if (atMs < fromMs || atMs >= untilMs) continue;
-      if (isRepeat) repeats++;
-      else if (sample.series === 'steady/scrape_number') delayMs = Math.max(delayMs, atMs - sample.timestampMs);
-    }
+  for (const key of stored.map(sampleKey)) {
+    if (!known.has(key)) known.add(key);
+    else if (has(commit, 'exactHandover')) findings.add('stored twice', key);
+    else findings.excuses.add('a sample that was sent again beside an early build');
   }
-  return `${repeats} samples again, the longest delay ${Math.round(delayMs / 1000)} s`;
+}
+
+/** The store has every scrape that was acknowledged, and the right result for each from the upgrade to the end. */
+function judgeNumbers(
+  { cluster, scrapesMs, wasSilent }: NumberedCluster,
+  stored: readonly TracedSample[],
+  { commit, upgradeMs, healedMs, missed }: History,
+  findings: Findings,
+): void {
+  const timesOf = (name: string): ReadonlySet<number> => {
+    const samples = stored.filter(({ series }) => series === `${cluster}/${name}`);
+    for (const { series, timestampMs, value } of samples)
+      if (timestampMs !== scrapesMs[value]) findings.add('a wrong value', `${series}@${timestampMs}=${value}`);
+    if (samples.length === 0) findings.add('a series is missing', `${cluster}/${name}`);
+    return new Set(samples.map(({ timestampMs }) => timestampMs));
+  };
+  const scrapes = timesOf('scrape_number');
+  for (const atMs of scrapesMs) if (!scrapes.has(atMs)) findings.add('lost', `${cluster}@${atMs}`);
+  const results = timesOf('number');
+  const fromMs = Math.min(upgradeMs, ...results);
+  const toMs = Math.max(healedMs, ...results);
+  // An early build does not know which evaluations today's build still owed to a cluster that was silent.
+  const mayHaveHoles = !has(commit, 'exactHandover') && wasSilent && missed > 0;
+  for (const atMs of scrapesMs) {
+    if (atMs < fromMs || atMs > toMs || results.has(atMs)) continue;
+    if (mayHaveHoles) findings.excuses.add('a result that an early build skipped for a silent cluster');
+    else findings.add('a hole in a rule', `${cluster}@${atMs}`);
+  }
 }

@@ -7,7 +7,9 @@ import { settleAll } from '../../../harness/stage/cleanup.ts';
 import { dedupStatus, metric } from '../../../harness/stage/tandem-api.ts';
 import { has, oldBuild, type OldCommit } from '../old-build.ts';
 import { Site, untilFlushed } from '../site.ts';
-import { judge, missedBy } from './judge.ts';
+import { describeArrivals } from './arrivals.ts';
+import { endRun, missedBy } from './end-run.ts';
+import { judge } from './judge.ts';
 import { PAIRS, setStage, type Stage } from './stage.ts';
 
 const TIMEOUT_MS = 1_200_000;
@@ -39,25 +41,25 @@ async function expectToGoAndReturn(site: Site, commit: OldCommit, { brokers }: K
   const stage = await setStage(site, commit, brokers);
   const { old, store, webhook, senders } = stage;
   await site.raiseAlerts(old.url);
-  await settleAll([site.run('topics create'), untilFlushed(old.url), untilRecorded(stage, senders.steady, 0)]);
+  await settleAll([site.run('topics create'), untilFlushed(old.url), untilAllRecorded(stage, 0)]);
 
   const upgradeMs = Date.now();
   const today = await stage.launchToday();
   await handOver(stage, old, today);
   const upgradeTook = secondsSince(upgradeMs);
 
-  // The rollback meets a silent cluster and a tenant that is set aside, of which the releases know less.
+  // The rollback meets a silent cluster and a tenant that is set aside, of which the early builds know less.
   senders.late.isCutOff = true;
   store.refusedTenant = 'two';
   await postAlert(today, 'Later');
   await webhook.waitForDeliveries('Later', 1);
-  const pages = ['Notified firing', 'Later firing'];
+  const duePages = ['Notified firing', 'Later firing'];
   if (has(commit, 'heldWork')) {
     senders.steady.isInTrouble = true;
     await webhook.waitForDeliveries('Trouble', 1, WAIT.timeoutMs);
     senders.steady.isInTrouble = false;
     await webhook.waitForDeliveries('Trouble', 2, WAIT.timeoutMs);
-    pages.push('Trouble firing', 'Trouble resolved');
+    duePages.push('Trouble firing', 'Trouble resolved');
   } else await untilRecorded(stage, senders.refused);
 
   const rollbackMs = Date.now();
@@ -68,12 +70,19 @@ async function expectToGoAndReturn(site: Site, commit: OldCommit, { brokers }: K
   const rollbackTook = secondsSince(rollbackMs);
   senders.late.isCutOff = false;
   store.refusedTenant = undefined;
-  await settleAll([untilFlushed(old.url), untilRecorded(stage, senders.late), untilRecorded(stage, senders.refused)]);
+  const healedMs = Date.now();
+  await settleAll([untilFlushed(old.url), untilAllRecorded(stage, healedMs)]);
 
-  const { findings, figures } = await judge(stage, { commit, upgradeMs, rollbackMs, missed });
-  process.stderr.write(`${commit}: up in ${upgradeTook} s, back in ${rollbackTook} s; ${figures}\n`);
-  expect(findings).toEqual([]);
-  expect(webhook.deliveries.map(({ status, alerts }) => `${alerts[0]?.labels['alertname']} ${status}`)).toEqual(pages);
+  const run = await endRun(stage, { commit, upgradeMs, rollbackMs, healedMs, missed, duePages });
+  const figures = [
+    `${run.ledger.entries.size} samples`,
+    `up in ${upgradeTook} s, ${describeArrivals(store, upgradeMs, rollbackMs)}`,
+    `back in ${rollbackTook} s, ${describeArrivals(store, rollbackMs, Infinity)}`,
+  ];
+  process.stderr.write(`${commit}: ${figures.join('; ')}\n`);
+  const findings = judge(run);
+  findings.excuses.print(`the upgrade beside ${commit}`);
+  expect(findings.lines).toEqual([]);
 }
 
 function secondsSince(atMs: number): number {
@@ -84,6 +93,10 @@ function secondsSince(atMs: number): number {
 async function untilRecorded({ store }: Stage, sender: NumberedSender, atMs = Date.now()): Promise<void> {
   const series = `${sender.options.cluster}/number`;
   await until(() => store.samples(series).some(({ timestampMs }) => timestampMs > atMs), { ...WAIT, what: series });
+}
+
+async function untilAllRecorded(stage: Stage, atMs: number): Promise<void> {
+  await settleAll(Object.values(stage.senders).map((sender) => untilRecorded(stage, sender, atMs)));
 }
 
 /**

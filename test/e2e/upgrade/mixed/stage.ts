@@ -22,9 +22,8 @@ import { NumberedSender } from '../../../harness/load/numbered-sender.ts';
 import { FlakyReceiver } from '../../../harness/servers/flaky-receiver.ts';
 import { has, oldBuild, type OldCommit } from '../old-build.ts';
 import { alertmanagerConfig, type Site, TENANT_HEADER } from '../site.ts';
+import { FAILOVER_TIMEOUT_MS, PARTITIONS } from './judge.ts';
 
-export const FAILOVER_TIMEOUT_MS = 10_000;
-export const PARTITIONS = 2;
 export const PAIRS = ['c0', 'c1'];
 const LOAD_INTERVAL_MS = 1000;
 

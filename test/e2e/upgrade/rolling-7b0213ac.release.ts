@@ -1,0 +1,3 @@
+import { describeUpgrades } from './rolling.ts';
+
+await describeUpgrades('7b0213ac');
