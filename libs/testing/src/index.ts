@@ -14,6 +14,8 @@ export { TcpBalancer } from './launch/tcp-balancer.ts';
 export { projectVolume } from './launch/projected-volume.ts';
 export { memoryDir, tempDir, type TempDir } from './launch/temp-dir.ts';
 export { delay, WAIT_TIMEOUT_MS, settlesWithin, until, type UntilOptions, untilPasses } from './until.ts';
+export { ExcuseTally } from './excuse-tally.ts';
+export { knownFailuresOf, withoutKnownFailures } from './known-failures.ts';
 export { describeMachine, type Machine, machineText } from './machine.ts';
 export { ROOT } from './runner/command.ts';
 export { type DocumentedRoute, documentedRoutes } from './tandem/documented-routes.ts';

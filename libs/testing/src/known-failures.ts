@@ -1,0 +1,219 @@
+// The seeds with which Tandem is known to break a promise. Each test runs all of its entries, and expects exactly their
+// violations: a crash, another violation or none at all fails it. Whoever mends one moves its seed to the test's own.
+
+export interface KnownFailure {
+  /** The name of the test's file, up to the first dot. */
+  readonly test: 'simulation' | 'healthy-pair' | 'overtaking' | 'differential';
+  readonly seed: number;
+  /** The part of Tandem that is at fault. */
+  readonly subject: 'merge' | 'elections' | 'clocks' | 'order' | 'recording rules' | 'alerting rules';
+  /** A sentence that says what a user would see. */
+  readonly what: string;
+  /** All that the test's judge finds, in its words and its order. */
+  readonly violations: readonly [string, ...string[]];
+}
+
+const KNOWN_FAILURES: readonly KnownFailure[] = [
+  {
+    test: 'simulation',
+    seed: 7_005_700,
+    subject: 'merge',
+    what: 'A slow target with timestamps of its own ends at a failed scrape, although the standby has it.',
+    violations: [
+      'false-end in c/requests_total{j2}: a@485.365=stale ends it, despite b@484.271=1499271, which arrived at 509.703',
+    ],
+  },
+  {
+    test: 'simulation',
+    seed: 7_005_781,
+    subject: 'clocks',
+    what: "A restart leaves a gap and a sample out of order, while the other replica's clock is 40 s ahead.",
+    violations: [
+      'order in c/up{j1}: a@198.212=1 was sent in order',
+      'gap in c/up{j0}: nothing between b@126.665=1 and a@187.173=1, despite a@167.179=1, which arrived at 170.056',
+    ],
+  },
+  {
+    test: 'simulation',
+    seed: 7_007_300,
+    subject: 'merge',
+    what: 'Two failed scrapes of a slow target are not filled.',
+    violations: [
+      'false-end in c/requests_total{j1}: a@778.366=stale ends it, despite b@723.102=389862, which arrived at 726.838',
+    ],
+  },
+  {
+    test: 'simulation',
+    seed: 7_008_992,
+    subject: 'merge',
+    what: 'A target that differs by replica is filled, just after its counter was reset twice in a row.',
+    violations: ['query in c/requests_total{j0}: increase(…) leaps at 9700072325'],
+  },
+  {
+    test: 'simulation',
+    seed: 7_009_077,
+    subject: 'clocks',
+    what: 'A counter falls between two clocks in a rolling restart, after skipped scrapes.',
+    violations: ['false-reset in c/requests_total{j0}: a@145.455=1134985 was read before b@137.439=1137413'],
+  },
+  {
+    test: 'simulation',
+    seed: 7_009_237,
+    subject: 'elections',
+    what: 'A tiny spread cluster is handed over without need.',
+    violations: ['needless-election: b of c was elected for score'],
+  },
+  {
+    test: 'simulation',
+    seed: 7_009_334,
+    subject: 'merge',
+    what: 'A failed scrape is not filled if it follows the end of one of its series.',
+    violations: [
+      'false-end in c/requests_total{j1}: a@204.443=stale ends it, despite b@203.01=86172, which arrived at 211.281',
+    ],
+  },
+  {
+    test: 'simulation',
+    seed: 8_000_061,
+    subject: 'clocks',
+    what: "A counter falls at a change of replica, although a jump of one replica's clock is the only fault.",
+    violations: ['false-reset in c/requests_total{j0}: a@438.043=111699 was read before b@428.675=127411'],
+  },
+  {
+    test: 'healthy-pair',
+    seed: 31_337_002_125,
+    subject: 'merge',
+    what: 'Two ten-minute scrapes that share their `up` start on the standby, and that `up` stays there.',
+    violations: [
+      'not sent: container_cpu_seconds_total of j1, 5 from 71.901 to 85.377 s',
+      'not sent: container_memory_bytes of j1, 5 from 71.901 to 85.377 s',
+      'not sent: up of j1, 12 from 85.977 to 3273.95 s',
+      'not sent: scrape_samples_scraped of j1, 12 from 85.977 to 3273.95 s',
+      'not sent: requests_total of j1, 1 from 273.95 to 273.95 s',
+      'not sent: load of j1, 1 from 273.95 to 273.95 s',
+      'missing: up of j1, 12 from 321.7 to 3347.087 s',
+      'missing: scrape_samples_scraped of j1, 12 from 321.7 to 3347.087 s',
+    ],
+  },
+  {
+    test: 'overtaking',
+    seed: 75_505_731,
+    subject: 'order',
+    what: 'A sample that later requests have overtaken is not put back in order.',
+    violations: ['as the only replica: s1 is out of order at 57', 'in a pair: s1 is out of order at 56'],
+  },
+  {
+    test: 'differential',
+    seed: 1,
+    subject: 'alerting rules',
+    what: "Alerts of an agent page late or never if Tandem restarts while the agent's lag grows.",
+    violations: [
+      'Each edge fires at 282 s, and at 195 s in Prometheus',
+      'Own edge fires at 210 s only in Prometheus',
+      'Own edge resolves at 255 s only in Prometheus',
+      'OwnPast edge resolves at 180 s only in Prometheus',
+      'OwnPast edge fires at 225 s only in Prometheus',
+    ],
+  },
+  {
+    test: 'differential',
+    seed: 2,
+    subject: 'alerting rules',
+    what: 'A pair that lags by 39 s pages up to 99 s late.',
+    violations: [
+      'Own east fires at 414 s, and at 330 s in Prometheus',
+      'OwnPast east fires at 414 s, and at 315 s in Prometheus',
+    ],
+  },
+  {
+    test: 'differential',
+    seed: 7303,
+    subject: 'alerting rules',
+    what: 'An alert of an agent that lags by 21 s never pages if it fires around a restart.',
+    violations: ['OwnPast edge fires at 300 s only in Prometheus', 'OwnPast edge resolves at 330 s only in Prometheus'],
+  },
+  {
+    test: 'differential',
+    seed: 7370,
+    subject: 'alerting rules',
+    what: "A restart while two clusters lag delays the pages of healthy ones, and loses some of the agent's.",
+    violations: [
+      'Each east resolves at 447 s, and at 375 s in Prometheus',
+      'Each edge fires at 315 s only in Prometheus',
+      'Each edge resolves at 375 s only in Prometheus',
+      'Each prod resolves at 405 s, and at 375 s in Prometheus',
+      'Each west resolves at 405 s, and at 375 s in Prometheus',
+      'FromPast resolves at 405 s, and at 375 s in Prometheus',
+      'FromSteps resolves at 405 s, and at 375 s in Prometheus',
+      'Own east fires at 420 s, and at 330 s in Prometheus',
+      'Own east resolves at 450 s, and at 375 s in Prometheus',
+      'Own edge fires at 330 s only in Prometheus',
+      'Own edge resolves at 375 s only in Prometheus',
+      'OwnPast east resolves at 450 s, and at 375 s in Prometheus',
+      'OwnPast edge fires at 300 s only in Prometheus',
+      'OwnPast edge resolves at 330 s only in Prometheus',
+    ],
+  },
+  {
+    test: 'differential',
+    seed: 7419,
+    subject: 'alerting rules',
+    what: "A lagging pair delays the pages of others, and renaming the file resolves a silent cluster's alert.",
+    violations: [
+      'Each east resolves at 477 s, and at 375 s in Prometheus',
+      'Each east fires at 567 s, and at 435 s in Prometheus',
+      'Each prod resolves at 396 s, and at 375 s in Prometheus',
+      'Each west-2 resolves at 396 s, and at 375 s in Prometheus',
+      'FromPast resolves at 396 s, and at 375 s in Prometheus',
+      'FromSteps resolves at 396 s, and at 375 s in Prometheus',
+      'Own east fires at 444 s, and at 330 s in Prometheus',
+      'Own east resolves at 489 s, and at 375 s in Prometheus',
+      'Own east fires at 450 s only in Prometheus',
+      'OwnPast east resolves at 489 s, and at 375 s in Prometheus',
+      'OwnPast east fires at 564 s, and at 435 s in Prometheus',
+      'OwnPast west resolves at 246 s only in Tandem',
+      'OwnPast west fires at 276 s only in Tandem',
+    ],
+  },
+  {
+    test: 'differential',
+    seed: 7486,
+    subject: 'recording rules',
+    what: 'Edits while clusters are silent lose an evaluation and resolve a held alert.',
+    violations: [
+      'OwnPast east resolves at 318 s only in Tandem',
+      'OwnPast east fires at 381 s only in Tandem',
+      'fleet_count at 180 s is lacking, and 36 in Prometheus',
+      'fleet_wave at 180 s is lacking, and 167 in Prometheus',
+    ],
+  },
+  {
+    test: 'differential',
+    seed: 7495,
+    subject: 'alerting rules',
+    what: "A restart while an agent lags delays the pages of healthy clusters, and loses some of the agent's.",
+    violations: [
+      'Each east resolves at 414 s, and at 375 s in Prometheus',
+      'Each edge fires at 414 s, and at 315 s in Prometheus',
+      'Each prod resolves at 414 s, and at 375 s in Prometheus',
+      'Each west resolves at 414 s, and at 375 s in Prometheus',
+      'FromPast resolves at 414 s, and at 375 s in Prometheus',
+      'FromSteps resolves at 414 s, and at 375 s in Prometheus',
+      'Own edge fires at 330 s only in Prometheus',
+      'Own edge resolves at 375 s only in Prometheus',
+      'OwnPast edge fires at 300 s only in Prometheus',
+      'OwnPast edge resolves at 345 s only in Prometheus',
+      'OwnPast edge fires at 444 s, and at 375 s in Prometheus',
+    ],
+  },
+];
+
+export function knownFailuresOf(test: KnownFailure['test']): readonly KnownFailure[] {
+  return KNOWN_FAILURES.filter((failure) => failure.test === test);
+}
+
+/** Returns the seeds with which a test must find nothing, each of them once. */
+export function withoutKnownFailures(test: KnownFailure['test'], seeds: readonly number[]): readonly number[] {
+  const known = new Set(knownFailuresOf(test).map(({ seed }) => seed));
+  return [...new Set(seeds)].filter((seed) => !known.has(seed));
+}
