@@ -1,11 +1,12 @@
 import { setMaxListeners } from 'node:events';
 
-import { expect, test } from '@jest/globals';
-import { Random, testRuns, testSeed } from '@tandem/testing';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { ExcuseTally, knownFailuresOf, Random, testRuns, testSeed, withoutKnownFailures } from '@tandem/testing';
 
-import { play } from '../play/play.ts';
+import { play, type Stored } from '../play/play.ts';
+import type { Loop } from '../play/senders.ts';
 import { background, LASTING } from '../play/shapes.ts';
-import { departuresOf, text } from './healthy-pair.ts';
+import { type HealthyRun, type HealthyVerdict, judgeHealthy, playHealthy, text } from './healthy-pair.ts';
 
 // The simulated log adds an abort listener for each wait.
 setMaxListeners(0);
@@ -15,12 +16,27 @@ const SEEDS = Array.from({ length: testRuns(36) }, (_, n) => 1000 * testSeed() +
 /** These seeds give rare timings that dedup could take for a missed scrape, such as two slow jobs writing one `up`. */
 const RARE_SEEDS = [1073, 1138, 1186, 1256, 1362, 1439, 1539, 1612, 2211, 31_337_002_025, 31_337_002_076];
 
-test.each([...new Set([...SEEDS, ...RARE_SEEDS])])(
+const excuses = new ExcuseTally('the healthy pairs');
+afterAll(() => excuses.print());
+
+async function departuresOf(seed: number): Promise<readonly string[]> {
+  const { departures, excused } = judgeHealthy(await playHealthy(seed));
+  excuses.add(excused);
+  return departures;
+}
+
+test.each(withoutKnownFailures('healthy-pair', [...SEEDS, ...RARE_SEEDS]))(
   'the store gets what the elected replica of healthy pair %i sent, and at once',
   async (seed) => {
     expect(await departuresOf(seed)).toEqual([]);
   },
 );
+
+for (const { seed, what, violations } of knownFailuresOf('healthy-pair')) {
+  test(`a known failure with seed ${seed}: ${what}`, async () => {
+    expect(await departuresOf(seed)).toEqual(violations);
+  });
+}
 
 const OUTAGES = SEEDS.slice(0, testRuns(1)).flatMap((seed) =>
   [20, 100, 200, 340, 400].map((seconds) => [seed, seconds] as const),
@@ -32,4 +48,51 @@ test.each(OUTAGES)('healthy pair %i passes untouched through an outage of Tandem
   const outage = [130, 130 + seconds] as const;
   const { sent, stored } = await play({ seconds: outage[1] + 90, loops: [...background(), ...loops], outage }, 2);
   expect(stored.map(text).toSorted()).toEqual(sent.a.map(text).toSorted());
+});
+
+describe('the judge of a healthy pair', () => {
+  /** This target fails once, so its samples have the longest waits that the judge allows. */
+  const failing: Loop = {
+    labels: { job: 'down', instance: 'host' },
+    every: 15,
+    phases: { a: 1, b: 8 },
+    shows: (_, at) => (at >= 60 && at < 75 ? 'down' : [['requests_total', {}, at]]),
+  };
+  const pair = { seconds: 150, loops: [...background(), failing] };
+  let run: HealthyRun;
+  beforeAll(async () => {
+    run = { pair, ...(await play(pair)) };
+  });
+
+  type Damage = (sample: Stored) => readonly Stored[];
+  const judgeWith = (damage: Damage): HealthyVerdict => {
+    const stored = run.stored.flatMap((one) => (one.labels['__name__'] === 'requests_total' ? damage(one) : one));
+    return judgeHealthy({ ...run, stored });
+  };
+  const lateBy =
+    (seconds: number): Damage =>
+    (one) => [one.at === 31 ? { ...one, arrivedAt: one.arrivedAt + seconds } : one];
+
+  test.each<[string, Damage, readonly string[]]>([
+    ['nothing in a whole run', (one) => [one], []],
+    ['a lost scrape', (one) => (one.at === 31 ? [] : [one]), ['missing']],
+    ['a lost marker', (one) => (one.value === 'stale' ? [] : [one]), ['missing']],
+    ['a series that comes twice', (one) => [one, one], ['twice']],
+    ['a series under a second name', (one) => [one, { ...one, series: 'copy' }], ['not sent']],
+    [
+      'a rate that is 5 % off',
+      (one) => [one.value === 'stale' ? one : { ...one, value: 1.05 * one.value }],
+      ['not sent', 'missing'],
+    ],
+    ['a sample that waits too long', lateBy(7), ['late by 7.0 s']],
+  ])('finds %s', (_, damage, kinds) => {
+    const found = judgeWith(damage).departures.map((departure) => departure.split(':')[0]);
+    expect([...new Set(found)]).toEqual(kinds);
+  });
+
+  test('counts a wait that it allows', () => {
+    const { departures, excused } = judgeWith(lateBy(5));
+    expect(departures).toEqual([]);
+    expect(excused).toHaveLength(judgeHealthy(run).excused.length + 1);
+  });
 });

@@ -1,7 +1,7 @@
 // The oracle is the plain way: the elected replica's requests without the replica label.
 import { Random } from '@tandem/testing';
 
-import { NO_HANDOVERS, play, type Stored } from '../play/play.ts';
+import { NO_HANDOVERS, play, type Played, type Stored } from '../play/play.ts';
 import type { Loop, Pair, Sent } from '../play/senders.ts';
 import { background, CHANGING, LASTING } from '../play/shapes.ts';
 import { SETTINGS } from '../support/pipeline.ts';
@@ -14,6 +14,27 @@ const TICK = 1.1;
 const DEADLINE = 5;
 /** A pair that sends rarely may fail over before it has shown its pace, which would change the oracle. */
 const PATIENT = { ...NO_HANDOVERS, elections: { ...NO_HANDOVERS.elections, failoverTimeoutMs: 1_500_000 } };
+
+export interface HealthyRun extends Pick<Played, 'sent' | 'stored'> {
+  readonly pair: Pair;
+}
+
+export interface HealthyVerdict {
+  /** Each way in which the store's samples differ from the elected replica's. */
+  readonly departures: readonly string[];
+  /** One reason for each sample that was allowed to wait. */
+  readonly excused: readonly string[];
+}
+
+interface Departure {
+  readonly fate: string;
+  readonly sample: Stored;
+}
+
+interface AllowedWait {
+  readonly seconds: number;
+  readonly reason: string;
+}
 
 const isBackground = ({ labels }: Loop): boolean => labels?.['job'] === 'background';
 
@@ -38,40 +59,64 @@ export function healthyPair(seed: number): Pair {
 }
 
 /**
- * Returns how long a sample may take. A stale marker can have to wait: for the rest of its scrape, which shows
+ * Returns how long a sample may wait, if at all. A stale marker can have to wait: for the rest of its scrape, which shows
  * whether that has failed, and if so for the standby's next scrape.
  */
-function allowedDelay({ value, labels }: Sent, { loops, shards = 1, isVmagent }: Pair): number {
+function allowedWait({ value, labels }: Sent, { loops, shards = 1, isVmagent }: Pair): AllowedWait | undefined {
+  const seconds = DEADLINE + TICK;
   // If a federated server shows one timestamp twice, Prometheus drops the copy. Dedup sees a hole, and awaits the standby.
-  if (labels['__name__'] === 'leaf' && isVmagent !== true) return DEADLINE + TICK;
+  if (labels['__name__'] === 'leaf' && isVmagent !== true)
+    return { seconds, reason: 'a federated sample waits after a repeated timestamp' };
   const failing = loops.find((loop) => loop.labels?.['job'] === labels['job'] && labels['job']?.startsWith('down'));
-  // The sample after a failed scrape cannot overtake its marker.
-  if (failing !== undefined) return (value === 'stale' ? failing.every : 0) + DEADLINE + TICK;
-  if (value !== 'stale') return 0;
-  return shards > 1 ? DEADLINE + TICK : 0;
+  if (failing !== undefined) {
+    return value === 'stale'
+      ? { seconds: failing.every + seconds, reason: "a failed scrape's marker waits for the standby" }
+      : { seconds, reason: 'a sample waits behind a failed scrape' };
+  }
+  return value === 'stale' && shards > 1 ? { seconds, reason: 'a marker waits for the rest of its scrape' } : undefined;
 }
 
 export const text = ({ series, at, value }: Stored): string => `${series} ${at} ${value}`;
 
-/** Plays the pair of a seed, and describes each way in which the store's samples differ from the elected replica's. */
-export async function departuresOf(seed: number): Promise<readonly string[]> {
+export async function playHealthy(seed: number): Promise<HealthyRun> {
   const pair = healthyPair(seed);
   const { sent, stored } = await play(pair, 1 + (seed % 3), pair.loops.some(isBackground) ? SETTINGS : PATIENT);
+  return { pair, sent, stored };
+}
+
+export function judgeHealthy({ pair, sent, stored }: HealthyRun): HealthyVerdict {
   const known = new Set(sent.a.map(text));
   const arrivals = new Map<string, number>();
-  const departures: string[] = [];
+  const departures: Departure[] = [];
   for (const sample of stored) {
-    if (!known.has(text(sample))) departures.push(`not sent: ${text(sample)}`);
-    if (arrivals.has(text(sample))) departures.push(`twice: ${text(sample)}`);
+    if (!known.has(text(sample))) departures.push({ fate: 'not sent', sample });
+    if (arrivals.has(text(sample))) departures.push({ fate: 'twice', sample });
     arrivals.set(text(sample), sample.arrivedAt);
   }
   const end = sent.a.at(-1)?.arrivedAt ?? 0;
+  const excused: string[] = [];
   for (const sample of sent.a) {
-    const dueAt = sample.arrivedAt + allowedDelay(sample, pair);
     const storedAt = arrivals.get(text(sample));
-    if (dueAt > Math.max(end, sample.arrivedAt) || (storedAt ?? Infinity) <= dueAt) continue;
-    const fate = storedAt === undefined ? 'missing' : `late by ${(storedAt - sample.arrivedAt).toFixed(1)} s`;
-    departures.push(`${fate}: ${text(sample)}`);
+    if (storedAt !== undefined && storedAt <= sample.arrivedAt) continue;
+    const wait = allowedWait(sample, pair);
+    const dueAt = sample.arrivedAt + (wait?.seconds ?? 0);
+    if (storedAt === undefined) {
+      const mayStillCome = dueAt > end && !stored.some(({ series, at }) => series === sample.series && at > sample.at);
+      if (mayStillCome) excused.push('the play ends while a sample may wait');
+      else departures.push({ fate: 'missing', sample });
+    } else if (wait !== undefined && storedAt <= dueAt) excused.push(wait.reason);
+    else departures.push({ fate: `late by ${(storedAt - sample.arrivedAt).toFixed(1)} s`, sample });
   }
-  return departures;
+  return { departures: summaryOf(departures), excused };
+}
+
+/** Returns one line for the samples of a metric that share a fate, such as `missing: up of j1, 2 from 15 to 30 s`. */
+function summaryOf(departures: readonly Departure[]): readonly string[] {
+  const times = new Map<string, readonly number[]>();
+  for (const { fate, sample } of departures) {
+    const { __name__: metric, job = 'no job' } = sample.labels;
+    const kind = `${fate}: ${metric} of ${job}`;
+    times.set(kind, [...(times.get(kind) ?? []), sample.at]);
+  }
+  return Array.from(times, ([kind, all]) => `${kind}, ${all.length} from ${Math.min(...all)} to ${Math.max(...all)} s`);
 }

@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events';
 
-import { describe, expect, test } from '@jest/globals';
+import { afterAll, describe, expect, test } from '@jest/globals';
 import { rejectRecord } from '@tandem/records';
 import { decode, decompress } from '@tandem/remote-write';
-import { Random, testRuns, testSeed } from '@tandem/testing';
+import { ExcuseTally, knownFailuresOf, Random, testRuns, testSeed, withoutKnownFailures } from '@tandem/testing';
 
 import type { DedupSettings } from '../../src/index.ts';
 import {
@@ -82,68 +82,89 @@ function decisionsOf(storage: SimulatedStorage): unknown[] {
 
 const ascending = (times: readonly number[]): number[] => times.toSorted((a, b) => a - b);
 
-describe('a sender whose requests overtake each other', () => {
-  const senders = { 'without a replica': [undefined], 'as the only replica': ['a'], 'in a pair': ['a', 'b'] };
+const excuses = new ExcuseTally('the overtaking requests');
+afterAll(() => excuses.print());
 
-  test.each(Object.entries(senders))('loses nothing %s, and every replay gives the same bytes', async (_, replicas) => {
+/** Plays the story of a seed with some replicas, and returns what is wrong with the output. */
+async function failuresOf(seed: number, replicas: readonly (string | undefined)[]): Promise<readonly string[]> {
+  const failures: string[] = [];
+  const random = new Random(seed);
+  const story = randomStory(random, random.pick([RETRY, RETRY, 300]));
+  const requests = replicas.flatMap((replica) => overtakingSender(story, replica, random));
+  const passes = seed % 2 === 0;
+  const settings = passes ? PASS : SETTINGS;
+  const storage = await run(requests, { settings });
+  const output = emitted(storage);
+  const fail = (what: string): number => failures.push(what);
+  if (new Set(output).size < output.length) fail('a sample comes twice');
+  for (const { name } of story.series) {
+    const times = timesOf(output, name);
+    // A copy is less than an interval from the other replica's sample.
+    const within = replicas.length > 1 ? story.every : 0;
+    const sent = timesOf(sentOf(requests), name);
+    // A target starts with the elected replica's first scrape, unless the other has two before it.
+    const promised = sent.filter((time) => within === 0 || time >= Math.min(...sent) + within);
+    const kept = [...times, ...(story.retry === RETRY && passes ? [] : timesOf(rejected(storage), name))];
+    const lost = promised.filter((one) => !kept.some((time) => Math.abs(time - one) <= within));
+    const late = timesOf(
+      bodiesOf(storage)
+        .filter(({ headers }) => 'out-of-order' in headers)
+        .flatMap(samplesOf),
+      name,
+    );
+    if (story.retry === RETRY && times.some((time) => !sent.includes(time) && time < Math.max(...sent)))
+      fail(`${name} is ended falsely`);
+    const isCrowded = late.some((one) => times.some((time) => time !== one && Math.abs(time - one) < story.every / 2));
+    if (isCrowded) fail(`${name} has both copies of a scrape`);
+    if (story.retry === RETRY && passes && rejected(storage).length > 0) fail('there are rejects');
+    if (lost.length > 0) fail(`${name} lacks ${ascending(lost).join()}`);
+    // Nothing shows that a series, or a target that is new as a whole, has earlier samples if it starts with a fresh one.
+    const isNewTarget = story.instance !== undefined && story.outage.from === 0;
+    const startsFresh = story.series
+      .filter((series) => isNewTarget || series.name === name)
+      .flatMap((series) => requestsWith(requests, series.name).slice(0, 2 * replicas.length))
+      .some(({ at, samples }) => at >= story.outage.until && at - (samples[0]?.[1] ?? 0) <= 30);
+    // A target does not show either that the first sample of one of its series is missing.
+    const ordered =
+      story.instance === undefined ? times : times.filter((time) => time >= Math.min(...sent) + story.every);
+    const refused = timesOf(rejected(storage), name).filter(
+      (time) => story.instance === undefined || time >= Math.min(...sent) + story.every,
+    );
+    const misplaced = [...ordered.filter((time, at) => time < (ordered[at - 1] ?? time)), ...refused];
+    if (misplaced.length === 0) continue;
+    if (story.retry !== RETRY) excuses.add(['a series is out of order after a retry of up to five minutes']);
+    else if (startsFresh) excuses.add(['a series that starts with a fresh sample is out of order']);
+    else fail(`${name} is out of order at ${misplaced.join()}`);
+  }
+  const replayed = await run(requests, { instances: 4, settings });
+  if (JSON.stringify(decisionsOf(replayed)) !== JSON.stringify(decisionsOf(storage))) fail('the replay differs');
+  return failures;
+}
+
+describe('a sender whose requests overtake each other', () => {
+  const senders = Object.entries({
+    'without a replica': [undefined],
+    'as the only replica': ['a'],
+    'in a pair': ['a', 'b'],
+  });
+
+  test.each(senders)('loses nothing %s, and every replay gives the same bytes', async (_, replicas) => {
     const failures: string[] = [];
-    for (const seed of [...SEEDS, ...RARE_SEEDS]) {
-      const random = new Random(seed);
-      const story = randomStory(random, random.pick([RETRY, RETRY, 300]));
-      const requests = replicas.flatMap((replica) => overtakingSender(story, replica, random));
-      const passes = seed % 2 === 0;
-      const settings = passes ? PASS : SETTINGS;
-      const storage = await run(requests, { settings });
-      const output = emitted(storage);
-      const fail = (what: string): number => failures.push(`seed ${seed}: ${what}`);
-      if (new Set(output).size < output.length) fail('a sample comes twice');
-      for (const { name } of story.series) {
-        const times = timesOf(output, name);
-        // A copy is less than an interval from the other replica's sample.
-        const within = replicas.length > 1 ? story.every : 0;
-        const sent = timesOf(sentOf(requests), name);
-        // A target starts with the elected replica's first scrape, unless the other has two before it.
-        const promised = sent.filter((time) => within === 0 || time >= Math.min(...sent) + within);
-        const kept = [...times, ...(story.retry === RETRY && passes ? [] : timesOf(rejected(storage), name))];
-        const lost = promised.filter((one) => !kept.some((time) => Math.abs(time - one) <= within));
-        const late = timesOf(
-          bodiesOf(storage)
-            .filter(({ headers }) => 'out-of-order' in headers)
-            .flatMap(samplesOf),
-          name,
-        );
-        if (story.retry === RETRY && times.some((time) => !sent.includes(time) && time < Math.max(...sent)))
-          fail(`${name} is ended falsely`);
-        const isCrowded = late.some((one) =>
-          times.some((time) => time !== one && Math.abs(time - one) < story.every / 2),
-        );
-        if (isCrowded) fail(`${name} has both copies of a scrape`);
-        if (story.retry === RETRY && passes && rejected(storage).length > 0) fail('there are rejects');
-        if (lost.length > 0) fail(`${name} lacks ${ascending(lost).join()}`);
-        // Nothing shows that a series, or a target that is new as a whole, has earlier samples if it starts with a fresh one.
-        const isNewTarget = story.instance !== undefined && story.outage.from === 0;
-        const startsFresh = story.series
-          .filter((series) => isNewTarget || series.name === name)
-          .flatMap((series) => requestsWith(requests, series.name).slice(0, 2 * replicas.length))
-          .some(({ at, samples }) => at >= story.outage.until && at - (samples[0]?.[1] ?? 0) <= 30);
-        // A target does not show either that the first sample of one of its series is missing.
-        const ordered =
-          story.instance === undefined ? times : times.filter((time) => time >= Math.min(...sent) + story.every);
-        const refused = timesOf(rejected(storage), name).filter(
-          (time) => story.instance === undefined || time >= Math.min(...sent) + story.every,
-        );
-        if (
-          story.retry === RETRY &&
-          !startsFresh &&
-          (ordered.join() !== ascending(ordered).join() || refused.length > 0)
-        )
-          fail(`${name} is out of order`);
-      }
-      const replayed = await run(requests, { instances: 4, settings });
-      if (JSON.stringify(decisionsOf(replayed)) !== JSON.stringify(decisionsOf(storage))) fail('the replay differs');
+    for (const seed of withoutKnownFailures('overtaking', [...SEEDS, ...RARE_SEEDS])) {
+      for (const failure of await failuresOf(seed, replicas)) failures.push(`seed ${seed}: ${failure}`);
     }
     expect(failures).toEqual([]);
   });
+
+  for (const { seed, what, violations } of knownFailuresOf('overtaking')) {
+    test(`a known failure with seed ${seed}: ${what}`, async () => {
+      const failures: string[] = [];
+      for (const [sender, replicas] of senders) {
+        for (const failure of await failuresOf(seed, replicas)) failures.push(`${sender}: ${failure}`);
+      }
+      expect(failures).toEqual(violations);
+    });
+  }
 });
 
 test('the backlog of a replica that is in order leaves at the next tick', async () => {

@@ -19,6 +19,8 @@ export interface Violation {
   readonly series?: string;
   readonly timestampMs?: number;
   readonly passedOver?: readonly Delivery[];
+  /** The reason why it is outside the promises, if its check knows one. */
+  readonly excuse?: string | undefined;
 }
 
 /** Replicas that scrape at least this often are never silent for the failover timeout. */
@@ -91,19 +93,21 @@ export function* checkHealthy(world: World, { truths }: History, output: Output)
   if (world.stories.some((story) => story !== 'strays') || !isSteady) return;
   const mayVacate = (world.jump?.byMs ?? 0) >= IDLE_MS;
   for (const { cluster, replica, reason, detail } of output.elections.filter(({ epoch }) => epoch > 1)) {
-    if (mayVacate && reason === 'first-seen') continue;
+    const isVacated = mayVacate && reason === 'first-seen';
     // The density of a replica is capped by the log's time, so a wrong clock distorts it for ten minutes.
-    if (Math.abs(world.jump?.byMs ?? 0) > FRESH_MS && reason === 'score' && detail === 'partial') continue;
-    yield { rule: 'needless-election', detail: `${replica} of ${cluster} was elected for ${reason}` };
+    const isDistorted = Math.abs(world.jump?.byMs ?? 0) > FRESH_MS && reason === 'score' && detail === 'partial';
+    const excuse = isVacated || isDistorted ? "Tandem's wrong clock causes an election" : undefined;
+    yield { rule: 'needless-election', detail: `${replica} of ${cluster} was elected for ${reason}`, excuse };
   }
   // To a clock that is ahead, every request of a vmagent may have overtaken another.
   const seemsBacklog = (world.jump?.byMs ?? 0) > FRESH_MS && world.clusters[0]?.replicas[0].agent === 'vmagent';
   for (const [series, samples] of output.series) {
     const isFresh = truths.get(series)?.deliveries.every((each) => each.arrivedMs - each.timestampMs < FRESH_MS);
     const late = samples.find(({ timestampMs, watermarkMs }) => timestampMs <= watermarkMs);
-    if (isFresh !== true || late === undefined || seemsBacklog) continue;
+    if (isFresh !== true || late === undefined) continue;
     const detail = `${text(late)} follows the watermark ${late.watermarkMs / 1000}`;
-    yield { rule: 'late', detail, series, timestampMs: late.timestampMs };
+    const excuse = seemsBacklog ? "vmagent's samples wait while Tandem's clock is ahead" : undefined;
+    yield { rule: 'late', detail, series, timestampMs: late.timestampMs, excuse };
   }
   // A shard may hold only slow or delayed series, which its watermark then follows.
   if (world.clusters.some(({ shards }) => shards > 1)) return;

@@ -68,7 +68,7 @@ const BREAK_MS = 600_000;
 /** The clocks of two replicas differ by at most this much. */
 const CLOCKS_APART_MS = 60_000;
 /** What arrived this shortly before the log ends may still be waiting. */
-const UNDECIDED_MS = 150_000;
+export const UNDECIDED_MS = 150_000;
 /** A timestamp this far after its arrival is wrong, and no store should get it. */
 const FAR_AHEAD_MS = 30_000;
 

@@ -1,13 +1,9 @@
 // The limits of the promises (docs/samples/elections.md), as they apply to a world.
 import { FAR_AHEAD_MS } from '@tandem/prometheus/series';
 
-import { T0 } from '../support/pipeline.ts';
 import type { Violation } from './invariants.ts';
-import type { Delivery } from './judge.ts';
-import type { Output } from './output.ts';
-import { shownMs } from './world/jump.ts';
 import { IDLE_MS } from './world/stories.ts';
-import type { Fault, World } from './world/world.ts';
+import { type Fault, idOf, type World } from './world/world.ts';
 
 /** The longest that a hole waits for another replica. */
 const WAIT_MS = 150_000;
@@ -17,9 +13,17 @@ const GRACE_MS = 30_000;
 const NO_FAULTS = new Set(['churn', 'strays']);
 const MAY_LAPSE = new Set(['gap', 'stop', 'false-end', 'no-end', 'query', 'live-query', 'replay']);
 
-/** Checks whether something is outside the promises in any world. */
-export function isOutsidePromise(world: World, violation: Violation): boolean {
-  return [isDueToLeap, followsClockJump, mayBeRenamed, isHiddenByStrays].some((limit) => limit(world, violation));
+const LIMITS: Readonly<Record<string, (world: World, finding: Violation) => boolean>> = {
+  "Tandem's clock leaps ahead": isDueToLeap,
+  "a sender's clock has just jumped": followsClockJump,
+  'each replica lacks another target, as in a rename': mayBeRenamed,
+  'strays hide a restart around an outage': isHiddenByStrays,
+  'a counter that differs by replica falls at a change of replica': isOwnCounter,
+};
+
+/** Returns the reason why something is outside the promises, if it is. */
+export function excuseFor(world: World, finding: Violation): string | undefined {
+  return Object.entries(LIMITS).find(([, applies]) => applies(world, finding))?.[0];
 }
 
 /** Checks whether something may happen because two faults come within a minute of each other. */
@@ -30,17 +34,10 @@ export function isLapse({ stories, jump }: World, { rule, detail }: Violation): 
   return MAY_LAPSE.has(rule) || (rule === 'double' && detail.includes('too close'));
 }
 
-/** Checks whether a gap or an end is worse than an HA tracker's, which forwards all that the elected replica sends. */
-export function passesOverElected(world: World, output: Output, { passedOver = [] }: Violation): boolean {
-  return passedOver.some((delivery) => wasElected(world, output, delivery));
-}
-
-function wasElected({ clusters, jump }: World, { elections }: Output, { replica, arrivedMs }: Delivery): boolean {
-  const own = elections.filter(({ cluster }) => cluster === clusters[0]?.name);
-  const isElectedAt = (atMs: number): boolean =>
-    own.findLast(({ electedAtMs }) => electedAtMs - T0 <= atMs)?.replica === replica;
-  // An election has the time of the log, which can be wrong.
-  return isElectedAt(arrivedMs) && isElectedAt(shownMs(jump, 'log', arrivedMs));
+/** The counter of a target that differs by replica has to jump at an election. `askIncrease` counts those jumps. */
+function isOwnCounter({ clusters }: World, { rule, series }: Violation): boolean {
+  const own = clusters.flatMap(({ jobs }) => jobs.filter(({ isOwn }) => isOwn === true));
+  return rule === 'false-reset' && own.some((job) => job.series.some((each) => idOf(each) === series));
 }
 
 /** A leap ahead looks like a pause: it ends the waits for other replicas, and may leave the cluster vacant. */

@@ -1,20 +1,14 @@
 // Applies the judges to every series and target of a world.
 import type { Violation } from './invariants.ts';
-import { type Delivery, judgeSeries, judgeTarget } from './judge.ts';
+import { type Delivery, judgeSeries, judgeTarget, UNDECIDED_MS } from './judge.ts';
 import type { Output } from './output.ts';
 import { askIncrease, askInstant, askLive, type TargetData } from './queries.ts';
 import type { History } from './world/history.ts';
 import { type Cluster, idOf, type Job, type Series, type World } from './world/world.ts';
 
-/** What arrived this shortly before the log ends may still be waiting. */
-const UNDECIDED_MS = 150_000;
-
 export function* checkPromises(world: World, history: History, output: Output): Iterable<Violation> {
   for (const [series, truth] of history.truths) {
-    for (const breach of judgeSeries(truth, output.series.get(series) ?? [])) {
-      // The counter of a target that differs by replica has to jump at an election, which `askIncrease` allows for.
-      if (breach.rule !== 'false-reset' || world.twist !== 'own-target') yield { ...breach, series };
-    }
+    for (const breach of judgeSeries(truth, output.series.get(series) ?? [])) yield { ...breach, series };
   }
   for (const series of output.series.keys()) {
     if (!history.truths.has(series)) yield { rule: 'invented', detail: `no replica has the series ${series}` };
@@ -34,12 +28,7 @@ function* checkScrapes(job: Job, target: readonly Series[], history: History, ou
   const ids = target.map(idOf);
   const [series = ''] = ids;
   const truth = history.truths.get(series);
-  // A target that differs by replica is not filled, nor one whose buckets the replicas spell differently.
-  // Where a target stamps its own samples, the marker of one series is apart from the rest of its scrape.
-  const isSplit =
-    job.stamps !== undefined && target.some(({ absences, only }) => absences.length > 0 || only !== undefined);
-  const isSpelled = target.some(({ only }) => only !== undefined);
-  if (truth === undefined || (job.isOwn === true && truth.isCounter) || isSpelled || isSplit) return;
+  if (truth === undefined) return;
   const tornMs = new Set(ids.flatMap((id) => history.lostMs.get(id) ?? []));
   const sent = ids.map((id) => history.truths.get(id)?.deliveries ?? []);
   const latestFirst = sent.flat().sort((x, y) => y.arrivedMs - x.arrivedMs);
@@ -51,7 +40,17 @@ function* checkScrapes(job: Job, target: readonly Series[], history: History, ou
   }));
   const emitted = scrapesOf(ids.map((id) => output.series.get(id) ?? []));
   deliveries.sort((x, y) => x.arrivedMs - y.arrivedMs);
-  for (const breach of judgeTarget({ ...truth, deliveries }, emitted)) yield { ...breach, series } satisfies Violation;
+  const excuse = whyUnfilled(job, target, truth.isCounter);
+  for (const breach of judgeTarget({ ...truth, deliveries }, emitted))
+    yield { ...breach, series, excuse } satisfies Violation;
+}
+
+/** Returns the reason why the promise of no gap does not hold for a target, if there is one. */
+function whyUnfilled(job: Job, target: readonly Series[], hasCounter: boolean): string | undefined {
+  if (job.isOwn === true && hasCounter) return 'a target that differs by replica is not filled';
+  if (target.some(({ only }) => only !== undefined)) return 'a target with two spellings of a bucket is not filled';
+  const isSplit = job.stamps !== undefined && target.some(({ absences }) => absences.length > 0);
+  return isSplit ? 'a marker lies apart from a scrape with timestamps of its own' : undefined;
 }
 
 /** Keeps one sample of each scrape, with the value of the first series: its first real one, or its earliest marker. */
@@ -86,10 +85,11 @@ function* checkQueries(world: World, cluster: Cluster, target: readonly Series[]
     tornMs: target.flatMap((each) => history.lostMs.get(idOf(each)) ?? []),
   };
   const elected = output.elections.filter((each) => each.cluster === cluster.name).map(({ replica }) => replica);
-  // A clock that jumps back reorders a replica's own samples.
-  const isWhole = !world.stories.includes('clock-jump');
+  const excuse = world.stories.includes('clock-jump')
+    ? "a clock that jumps reorders a replica's own samples"
+    : undefined;
   // If all replicas restart around a change of labels, none ends the old series, and a fill waits for an interval.
   const laterMs = world.stories.includes('roll') ? interval.longestMs : 0;
-  const answers = isWhole ? [askInstant(data), askLive(data, laterMs), askIncrease(data, elected)] : [];
-  for (const wrong of answers) if (wrong !== undefined) yield { ...wrong, series } satisfies Violation;
+  const answers = [askInstant(data), askLive(data, laterMs), askIncrease(data, elected)];
+  for (const wrong of answers) if (wrong !== undefined) yield { excuse, ...wrong, series } satisfies Violation;
 }

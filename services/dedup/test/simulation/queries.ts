@@ -24,6 +24,7 @@ export interface WrongAnswer {
   readonly rule: 'query' | 'live-query';
   readonly timestampMs: number;
   readonly detail: string;
+  readonly excuse?: string;
 }
 
 /** No counter of the simulation gains or loses this much in a world. */
@@ -51,30 +52,34 @@ export function askInstant(target: TargetData): WrongAnswer | undefined {
   const { interval, skewMs, output, untilMs, tornMs } = target;
   const intervalMs = interval.longestMs;
   const store = inOrder(output);
-  const answers = [...copiesOf(target.sent).values()].map((copy) =>
-    // A replica that restarts cannot end the series that it no longer finds. The output may be without them.
-    timesOf(copy).map((atMs) => ({ atMs, vectors: [vectorAt(copy, atMs), vectorAt(copy, atMs, 1)] })),
-  );
+  const copies = Array.from(copiesOf(target.sent).values(), (copy) => ({ copy, times: timesOf(copy) }));
+  let excused: WrongAnswer | undefined;
   for (const atMs of timesOf(store)) {
     const isTorn = tornMs.some((timeMs) => Math.abs(atMs - timeMs) <= 2.6 * intervalMs + skewMs);
-    if (atMs > untilMs || isTorn) continue;
+    if (atMs > untilMs) break;
     const vector = vectorAt(store, atMs);
-    const near = answers.flatMap((all) => {
-      const from = all.findLastIndex((each) => each.atMs <= atMs - intervalMs);
-      const held = all.slice(Math.max(0, from)).filter((each) => each.atMs <= atMs + intervalMs);
-      return [...(from < 0 ? [new Map<string, number>()] : []), ...held.flatMap(({ vectors }) => vectors)];
+    // A target that only a dead replica had is ended, where that replica would go on showing it.
+    if (vector.size === 0) continue;
+    const near = copies.flatMap(({ copy, times }) => {
+      const from = lastIndexUpTo(times, atMs - intervalMs, Number);
+      const held = times.slice(Math.max(0, from), lastIndexUpTo(times, atMs + intervalMs, Number) + 1);
+      // A replica that restarts cannot end the series that it no longer finds. The output may be without them.
+      const vectors = held.flatMap((timeMs) => [vectorAt(copy, timeMs), vectorAt(copy, timeMs, 1)]);
+      return from < 0 ? [new Map<string, number>(), ...vectors] : vectors;
     });
+    if (near.some((other) => isSame(other, vector))) continue;
     for (const [query, ask] of Object.entries(QUERIES)) {
       const answer = ask(vector);
       const theirs = near.map(ask);
-      // A target that only a dead replica had is ended, where that replica would go on showing it.
-      if (vector.size === 0 || theirs.some((each) => Object.is(each, answer))) continue;
+      if (theirs.some((each) => Object.is(each, answer))) continue;
       if (theirs.some((each) => each <= answer) && theirs.some((each) => each >= answer)) continue;
       const detail = `${query} is ${answer} at ${atMs / 1000}, and ${[...new Set(theirs)].join(' or ')} on the replicas`;
-      return { rule: 'query', timestampMs: atMs, detail };
+      const wrong: WrongAnswer = { rule: 'query', timestampMs: atMs, detail };
+      if (!isTorn) return wrong;
+      excused ??= { ...wrong, excuse: 'a query is off near a torn scrape' };
     }
   }
-  return undefined;
+  return excused;
 }
 
 /** Returns the first step of a counter in the output that is larger than `increase` on any replica. */
@@ -167,10 +172,27 @@ function timesOf(store: Store): readonly number[] {
   return [...times].sort((x, y) => x - y);
 }
 
+function isSame(one: Vector, other: Vector): boolean {
+  return one.size === other.size && [...one].every(([name, value]) => other.get(name) === value);
+}
+
+/** Returns the index of the last item up to a time, or -1. The items are in the order of their times. */
+function lastIndexUpTo<Item>(items: readonly Item[], atMs: number, timeOf: (item: Item) => number): number {
+  let low = 0;
+  let high = items.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const item = items[middle];
+    if (item !== undefined && timeOf(item) <= atMs) low = middle + 1;
+    else high = middle;
+  }
+  return low - 1;
+}
+
 function vectorAt(store: Store, atMs: number, lookbackMs = LOOKBACK_MS): Vector {
   const vector = new Map<string, number>();
   for (const [name, points] of store) {
-    const point = points.findLast(({ timestampMs }) => timestampMs <= atMs);
+    const point = points[lastIndexUpTo(points, atMs, ({ timestampMs }) => timestampMs)];
     if (point?.stale === false && point.timestampMs > atMs - lookbackMs) vector.set(name, point.value);
   }
   return vector;

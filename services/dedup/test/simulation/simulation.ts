@@ -4,10 +4,9 @@ import type { DedupSettings } from '../../src/index.ts';
 import { SETTINGS } from '../support/pipeline.ts';
 import { SimulatedStorage } from '../support/simulated-log.ts';
 import { consume, type Consumer, replay, roughConsumer } from './consumer.ts';
-import { checkHealthy, checkLedger, checkReplay, checkWatermarks, type Violation } from './invariants.ts';
-import { isLapse, isOutsidePromise } from './limits.ts';
+import { checkLedger, checkReplay } from './invariants.ts';
 import { type Output, outputOf } from './output.ts';
-import { checkPromises } from './promises.ts';
+import { type Verdict, verdictOf } from './verdict.ts';
 import { type History, historyOf } from './world/history.ts';
 import { inputOf } from './world/ingest.ts';
 import { makeWorld } from './world/make-world.ts';
@@ -15,15 +14,12 @@ import { Random } from './world/random.ts';
 import { IDLE_MS } from './world/stories.ts';
 import { TENANT, type World } from './world/world.ts';
 
-export interface Simulation {
+export interface Simulation extends Verdict {
   readonly world: World;
   readonly history: History;
   readonly consumer: Consumer;
   /** The output of the rough consumer. */
   readonly output: Output;
-  readonly violations: readonly Violation[];
-  /** What would be violations if the world had only one fault. */
-  readonly lapses: readonly Violation[];
 }
 
 /** Runs dedup on the world of a seed with a rough consumer, replays the log with a smooth one, and judges both. */
@@ -39,20 +35,12 @@ export async function simulate(seed: number, changes: Partial<DedupSettings> = {
     await consume(rough, input, settings, consumer);
     const smooth = await replay(rough, settings);
     const output = outputOf(rough);
-    const broken = [
-      ...[...checkPromises(world, history, output)].filter((one) => !isOutsidePromise(world, one)),
-      ...checkReplay(rough, smooth),
-      ...(await checkLedger(rough, smooth, history, output)),
-      ...checkWatermarks(world, output),
-      ...checkHealthy(world, history, output),
-    ];
-    const lapses = broken.filter((one) => isLapse(world, one));
-    const violations = broken.filter((one) => !isLapse(world, one));
-    return { world, history, consumer, output, violations, lapses };
+    const ofLog = [...checkReplay(rough, smooth), ...(await checkLedger(rough, smooth, history, output))];
+    return { world, history, consumer, output, ...verdictOf(world, history, output, ofLog) };
   } catch (error) {
     const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const output = { series: new Map(), watermarks: [], elections: [] };
-    return { world, history, consumer, output, violations: [{ rule: 'error', detail }], lapses: [] };
+    return { world, history, consumer, output, violations: [{ rule: 'error', detail }], lapses: [], excused: [] };
   }
 }
 

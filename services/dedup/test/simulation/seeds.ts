@@ -1,0 +1,37 @@
+// The worlds of the unit tests and of the chaos lane. Use `npm run simulate` to try others.
+import { testRuns, withoutKnownFailures } from '@tandem/testing';
+
+import { FIRST_JUMP_SEED, JUMP_EVERY } from './world/jump.ts';
+
+/** These worlds have every story and twist between them. */
+export const FIRST_SEEDS = Array.from({ length: 40 }, (_, i) => i + 1);
+/** These worlds combine faults in ways that few seeds do, such as a takeover after a long pause. */
+const RARE_SEEDS = [
+  28, 67, 83, 150, 192, 208, 216, 223, 262, 380, 395, 627, 1094, 5013, 5340, 2225, 3944, 10_442, 41_178, 200_599,
+  201_306, 201_398, 300_536, 700_077, 700_100, 700_791, 810_213, 820_387, 820_791, 820_816, 821_066, 821_831, 900_015,
+  900_021, 900_741, 900_789, 901_265, 901_916, 902_848, 911_777, 913_854, 915_293, 917_055, 917_727, 919_869, 932_602,
+  3_000_677, 3_001_908, 3_002_405, 3_002_905, 7_001_162, 7_003_454, 7_009_961, 97_764_530,
+];
+
+/** Each of these worlds has a second fault just where a cohort moves, or a queue that is late by then. */
+const MOVE_SEEDS = [
+  3035, 4033, 5060, 5271, 5303, 6128, 6145, 7021, 7277, 901_521, 930_124, 930_801, 931_118, 936_662, 936_833, 951_552,
+  1_000_463,
+];
+
+/** In these worlds a clock of Tandem jumps. */
+const JUMP_SEEDS = [
+  1_000_011, 1_000_063, 1_000_079, 1_000_167, 1_000_235, 1_000_587, 1_000_715, 1_000_943, 3_000_811, 5_000_315,
+];
+
+export const UNIT_SEEDS = withoutKnownFailures('simulation', [
+  ...FIRST_SEEDS.slice(0, testRuns(15)),
+  ...RARE_SEEDS,
+  ...MOVE_SEEDS,
+  ...JUMP_SEEDS,
+]);
+
+export const CHAOS_SEEDS = withoutKnownFailures('simulation', [
+  ...Array.from({ length: 75 }, (_, i) => 100 + i),
+  ...Array.from({ length: 25 }, (_, i) => FIRST_JUMP_SEED + i * JUMP_EVERY),
+]).filter((seed) => !UNIT_SEEDS.includes(seed));
