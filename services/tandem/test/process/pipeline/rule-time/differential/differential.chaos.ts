@@ -1,55 +1,54 @@
-import { expect, test } from '@jest/globals';
-import { Random, testRuns, testSeed } from '@tandem/testing';
+import { afterAll, expect, test } from '@jest/globals';
+import { ExcuseTally, knownFailuresOf, promtool3, testRuns, testSeed, withoutKnownFailures } from '@tandem/testing';
+import { requires } from '@tandem/testing/suites';
 
-import { Agents } from '../agents.ts';
-import { Pager } from '../pager.ts';
-import { requestsOf } from '../senders.ts';
-import { Stage } from '../stage.ts';
-import { isInTime, wrongPages, wrongValues } from './judge.ts';
-import { askPrometheus } from './oracle.ts';
-import { editsOf, FIRST_FILE, INTERVAL } from './rules.ts';
-import { agentsOf, clustersOf, END, queuesOf, STEP } from './world.ts';
+import { DAMAGES } from './damages.ts';
+import { judge } from './judge.ts';
+import { type DifferentialRun, play } from './play.ts';
 
-/** An operator retires a cluster this many seconds after it has stopped. */
-const RETIRED_AFTER = 150;
 /** In 7303, Tandem restarts while an agent lags. In 7305, it restarts and reloads while a cluster is silent. */
 const HARD_SEEDS = [7303, 7305];
+const SEEDS = [...HARD_SEEDS, ...Array.from({ length: testRuns(4) }, (_, run) => testSeed() + run)];
 
-test.each([...HARD_SEEDS, ...Array.from({ length: testRuns(4) }, (_, run) => testSeed() + run)])(
-  'rules record and page as in Prometheus, whatever happens to clusters and rule files (seed %d)',
-  async (seed) => {
-    const random = new Random(seed);
-    const [clusters, edits] = [clustersOf(random), editsOf(random)];
-    const requests = requestsOf(clusters.flatMap(queuesOf)).filter(({ at }) => at < Infinity);
-    const pager = new Pager();
-    const { arrivals } = new Agents(clusters.flatMap(agentsOf));
-    const { groups } = FIRST_FILE;
-    const stage = new Stage({ rules: {}, groups, interval: `${INTERVAL}s`, requests, arrivals, pager });
-    const act = async (): Promise<void> => {
-      for (const { name, partition, trouble, from } of clusters) {
-        const isDue = Math.ceil((from + RETIRED_AFTER) / STEP) * STEP === stage.now;
-        if (trouble === 'is retired' && isDue) await stage.retire(name, partition);
-      }
-      const edit = edits.find(({ at }) => at === stage.now);
-      if (edit === undefined) return;
-      stage.writeRules(edit.file.groups, edit.file.name);
-      if (edit.by === 'reload') stage.reload();
-      else await stage.restartAt(stage.now);
-    };
-    await stage.run(async () => {
-      await stage.passTo(END, STEP, act);
-      const expected = await askPrometheus(await stage.read('deduped'));
-      const inTime = await askPrometheus(await stage.read('deduped', isInTime));
-      const faults = [
-        ...wrongPages(pager.pages, expected, clusters, edits),
-        ...wrongValues(await stage.read('rollups'), [expected, inTime], clusters),
-      ];
-      const story = [
-        ...clusters.map(({ name, trouble, from, length }) => `${name} ${trouble} at ${from} s (${length} s)`),
-        ...edits.map(({ at, what, by }) => `a ${by} at ${at} s ${what}`),
-      ];
-      expect(faults.length === 0 ? [] : [...story, ...faults]).toEqual([]);
-    });
-  },
-  120_000,
-);
+// The ranges of Prometheus 2 include their start, which gives other sums.
+const describeWithPromtool = await requires(promtool3);
+const runs = new Map<number, DifferentialRun>();
+const excuses = new ExcuseTally('the differential test');
+
+/** Plays each seed only once, because the judge's own tests damage the same runs. */
+async function runOf(seed: number): Promise<DifferentialRun> {
+  const run = runs.get(seed) ?? (await play(seed));
+  runs.set(seed, run);
+  return run;
+}
+
+async function expectViolations(seed: number, known: readonly string[]): Promise<void> {
+  const run = await runOf(seed);
+  const { violations, excused } = judge(run);
+  excuses.add(excused);
+  const story = [
+    ...run.clusters.map(({ name, trouble, from, length }) => `${name} ${trouble} at ${from} s (${length} s)`),
+    ...run.edits.map(({ at, what, by }) => `a ${by} at ${at} s ${what}`),
+  ].join('; ');
+  // The story is on both sides, so that a failure shows it.
+  expect([story, ...violations]).toEqual([story, ...known]);
+}
+
+describeWithPromtool('beside Prometheus', () => {
+  afterAll(() => excuses.print());
+
+  test.each(withoutKnownFailures('differential', SEEDS))(
+    'rules record and page as in Prometheus, whatever happens to clusters and rule files (seed %d)',
+    (seed) => expectViolations(seed, []),
+  );
+
+  for (const { seed, what, violations } of knownFailuresOf('differential')) {
+    test(`a known failure with seed ${seed}: ${what}`, () => expectViolations(seed, violations));
+  }
+
+  test.each(DAMAGES)('the judge finds $what', async ({ seed, apply, violation }) => {
+    const run = await runOf(seed);
+    expect(judge(run).violations).not.toContainEqual(expect.stringMatching(violation));
+    expect(judge(apply(run)).violations).toContainEqual(expect.stringMatching(violation));
+  });
+});

@@ -4,6 +4,7 @@ import type { Random } from '@tandem/testing';
 import { END, STEP } from './world.ts';
 
 export const INTERVAL = 15;
+export const LOOKBACK = 300;
 
 interface Rule {
   readonly record?: string;
@@ -96,3 +97,6 @@ export function editsOf(random: Random): readonly Edit[] {
       return { at, what: `${what} (${group.name})`, by: random.pick(['reload', 'restart'] as const), file };
     });
 }
+
+/** The times of all evaluations in a run. */
+export const TICKS = Array.from({ length: END / INTERVAL }, (_, tick) => (tick + 1) * INTERVAL);

@@ -66,8 +66,13 @@ export function hasStopped({ trouble }: Cluster): boolean {
 }
 
 /** Returns when a scrape leaves its cluster. A backlog is sent ten times as fast as it was scraped. */
-function linkOf({ trouble, from, length }: Cluster, at: number): number {
+export function linkOf({ trouble, from, length }: Cluster, at: number): number {
   if (at < from) return at;
   if (trouble === 'lags') return at + Math.min(length / 2, (at - from) / 2);
   return trouble === 'is cut off' ? Math.max(at, from + length + (at - from) / 10) : at;
+}
+
+/** Returns when a cluster that was cut off has sent its backlog. After a cut of 90 s, that takes 10 s. */
+export function backAt({ from, length }: Cluster): number {
+  return from + (length * 10) / 9;
 }

@@ -1,0 +1,99 @@
+// Plays the clusters and the edits of a seed through dedup, rollup and the notifier, and asks Prometheus too.
+import { basename, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+
+import type { LogRecord } from '@tandem/log';
+import { HEADER } from '@tandem/records';
+import { Random, tempDir } from '@tandem/testing';
+
+import { Agents } from '../agents.ts';
+import { Pager, type Post } from '../pager.ts';
+import { requestsOf, START_MS } from '../senders.ts';
+import { type Points, Stage } from '../stage.ts';
+import { askPrometheus } from './oracle.ts';
+import { pathOf } from './primaries.ts';
+import { type Edit, editsOf, FIRST_FILE, INTERVAL, type RuleFile } from './rules.ts';
+import { agentsOf, backAt, type Cluster, clustersOf, END, hasStopped, queuesOf, STEP } from './world.ts';
+
+/** An operator retires a cluster this many seconds after it has stopped. */
+const RETIRED_AFTER = 150;
+/** Recording rules across clusters wait this many seconds for a silent one. */
+const PATIENCE = 120;
+
+/** The points of each series, by its label values. */
+export type SeriesByName = ReadonlyMap<string, Points>;
+
+export interface DifferentialRun {
+  readonly clusters: readonly Cluster[];
+  readonly edits: readonly Edit[];
+  /** What Tandem has sent and recorded. */
+  readonly pages: readonly Post[];
+  readonly recorded: SeriesByName;
+  /** Prometheus' results from all samples that dedup has passed on, and from only those for which recording rules have to wait. */
+  readonly expected: SeriesByName;
+  readonly expectedInTime: SeriesByName;
+}
+
+export async function play(seed: number): Promise<DifferentialRun> {
+  const random = new Random(seed);
+  const clusters = clustersOf(random);
+  const edits = editsOf(random);
+  const requests = requestsOf(clusters.flatMap(queuesOf)).filter(({ at }) => at < Infinity);
+  const pager = new Pager();
+  const { arrivals } = new Agents(clusters.flatMap(agentsOf));
+  const { groups } = FIRST_FILE;
+  const stage = new Stage({ rules: {}, groups, interval: `${INTERVAL}s`, requests, arrivals, pager });
+  const folder = tempDir('differential');
+  const versions = [FIRST_FILE, ...edits.map(({ file }) => file)];
+  const write = (file: RuleFile): void => {
+    const path = pathOf(file, versions, folder.path, seed);
+    // The stage takes a path from its own temporary folder, which lies beside this one.
+    stage.writeRules(file.groups, join('..', basename(folder.path), basename(path)));
+  };
+  const act = async (): Promise<void> => {
+    for (const { name, partition, trouble, from } of clusters) {
+      const isDue = Math.ceil((from + RETIRED_AFTER) / STEP) * STEP === stage.now;
+      if (trouble === 'is retired' && isDue) await stage.retire(name, partition);
+    }
+    const edit = edits.find(({ at }) => at === stage.now);
+    if (edit === undefined) return;
+    write(edit.file);
+    if (edit.by === 'reload') stage.reload();
+    else await stage.restartAt(stage.now);
+  };
+  let recorded: SeriesByName = new Map();
+  let raw: SeriesByName = new Map();
+  let inTime: SeriesByName = new Map();
+  write(FIRST_FILE);
+  await stage.run(async () => {
+    await stage.passTo(END, STEP, act);
+    recorded = await stage.read('rollups');
+    raw = await stage.read('deduped');
+    inTime = await stage.read('deduped', (record) => !isFromDeadStandby(record, clusters));
+  });
+  await folder.remove();
+  inTime = withoutLongBacklogs(inTime, clusters);
+  const expected = await askPrometheus(raw);
+  const expectedInTime = isDeepStrictEqual(inTime, raw) ? expected : await askPrometheus(inTime);
+  return { clusters, edits, pages: pager.pages, recorded, expected, expectedInTime };
+}
+
+/** When both replicas die, dedup passes on the standby's last scrape minutes later, and no rule waits for that. */
+function isFromDeadStandby({ headers, timestampMs }: LogRecord, clusters: readonly Cluster[]): boolean {
+  const cluster = clusters.find(({ name }) => name === headers[HEADER.cluster]);
+  if (cluster === undefined || !hasStopped(cluster)) return false;
+  const receivedAtMs = Number(headers[HEADER.receivedAtMs]);
+  const isLast = receivedAtMs >= START_MS + (cluster.from - INTERVAL) * 1000;
+  return isLast && timestampMs - receivedAtMs > PATIENCE * 1000;
+}
+
+/** Leaves out what a cluster has scraped while it was cut off for longer than rules wait. */
+function withoutLongBacklogs(raw: SeriesByName, clusters: readonly Cluster[]): SeriesByName {
+  const cuts = clusters.filter(({ trouble, length }) => trouble === 'is cut off' && length > PATIENCE - 2 * INTERVAL);
+  return new Map(
+    Array.from(raw, ([series, points]) => {
+      const cut = cuts.find(({ name }) => name === series.split(' ')[1]);
+      return [series, new Map([...points].filter(([at]) => cut === undefined || at < cut.from || at >= backAt(cut)))];
+    }),
+  );
+}
