@@ -10,9 +10,11 @@ const LONGEST = [
   'outages/broker',
   'aggregates/aggregates',
   'chaos/members',
+  'installation/installation',
   'chaos/alerts-kafka',
   'upgrade/rolling',
   'simulation/worlds',
+  'upgrade/stored-e9a8ea2f',
   'upgrade/stored-7b0213ac',
   'topics/deletions',
   'kafka/contract-3.9',
@@ -21,7 +23,8 @@ const LONGEST = [
 
 const SLOWEST_FIRST = [
   ...LONGEST.map((name) => new RegExp(`/${name}\\.chaos\\.ts$`, 'u')),
-  /\/(?:chaos|upgrade)\/.*\.chaos\.ts$|\.e2e\.ts$|\/(?:kafka|redis)\/[^/]+\.itest\.ts$/u,
+  /\.(?:chaos|release)\.ts$/u,
+  /\.e2e\.ts$|\/(?:kafka|redis)\/[^/]+\.itest\.ts$/u,
   /./u,
 ];
 

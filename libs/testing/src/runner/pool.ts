@@ -1,20 +1,22 @@
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 
 import { acquireKafka, kafka, type Kafka, kafkaProcess } from '../kafka/acquire.ts';
 import { inOwnNamespaces, newNamespaces } from '../launch/namespaces.ts';
 import { availability } from '../launch/requirement.ts';
 import { redisServer } from '../redis/server.ts';
 import { acquireRedis, redis, type RedisEndpoint } from '../redis/standalone.ts';
-import { inBackground, withContainerEngine } from './command.ts';
+import { inBackground, ROOT, withContainerEngine } from './command.ts';
 import { runJest } from './jest.ts';
 import { inLanes } from './lanes.ts';
 import { failure, type Result } from './results.ts';
 
 const CORES = availableParallelism();
 /**
- * Files that start processes wait about half of the time. Memory sets the upper limit: a file may have three brokers.
+ * Files that start processes wait much of the time. Memory sets the upper limit: a file may have three brokers.
  */
-const WAITING_WORKERS = Math.min(2 * CORES, 8);
+const WAITING_WORKERS = Math.min(3 * CORES, 12);
+const START_WHEN_IDLE = [`--reporters=${join(ROOT, 'tools/test/start-when-idle.js')}`, '--reporters=default'];
 
 /**
  * Runs test files of any lanes. Those that start processes share one pool of workers, so that short files fill the
@@ -58,7 +60,7 @@ async function runOnSharedServers(files: readonly string[], flags: readonly stri
     broker = (await availability(kafka)).missing === undefined ? await acquireKafka() : undefined;
     leases = (await availability(redis)).missing === undefined ? await acquireRedis() : undefined;
     const env = { KAFKA_BROKERS: broker?.brokers.join(','), REDIS_URL: leases?.url };
-    return await runJest(files, { workers, flags, env });
+    return await runJest(files, { workers, flags: [...START_WHEN_IDLE, ...flags], env });
   } catch (error) {
     return [failure('the shared Kafka and Redis', String(error))];
   } finally {

@@ -5,7 +5,10 @@ import type { Result } from './results.ts';
 
 /** Checks the types, and makes the one build from which all processes under test start. */
 export function build(): Promise<Result> {
-  return step('types and build', nxTargets('typecheck', 'bundle'));
+  const parallel = `--parallel=${availableParallelism()}`;
+  const command: Command = ['nx', 'run-many', '--targets=typecheck,bundle', parallel, '--outputStyle=static'];
+  // The compiler is a Go program, and needs a sixth less CPU when it collects its garbage less often.
+  return step('types and build', command, { GOGC: '400' });
 }
 
 /** Checks that the files which tools write are up to date, and then format and lint. */
@@ -15,22 +18,16 @@ export async function checkStatically(): Promise<Result[]> {
     step('generated files', ['node', 'tools/generate/main.mjs', '--check']),
     step('project references', ['nx', 'sync:check']),
   ]);
-  // The manual and the deployment belong to no package.
   const format = await step('format', inBackground(['oxfmt', '--check']));
-  // Tests are running from the build, which Nx must not restore from its cache meanwhile.
-  const lint = await step('lint', inBackground([...nxTargets('lint'), '--excludeTaskDependencies']));
+  // One linter takes all packages, because each start of it costs seconds. Its rule on module boundaries reads the graph
+  // that `nx sync:check` has left.
+  const lint = await step('lint', inBackground(['oxlint']));
   return [...generated, format, lint];
 }
 
-/** Has Nx run some targets of all packages. It skips those whose inputs are unchanged. */
-function nxTargets(...targets: readonly string[]): Command {
-  const parallel = `--parallel=${availableParallelism()}`;
-  return ['nx', 'run-many', `--targets=${targets.join()}`, parallel, '--outputStyle=static'];
-}
-
-async function step(name: string, command: Command): Promise<Result> {
+async function step(name: string, command: Command, env: NodeJS.ProcessEnv = {}): Promise<Result> {
   const began = performance.now();
-  const { ok } = await run(command);
+  const { ok } = await run(command, env);
   say(`${ok ? 'PASS' : 'FAIL'} ${name}`);
   return {
     name,
