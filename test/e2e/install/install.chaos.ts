@@ -10,10 +10,20 @@ jest.setTimeout(2 * COMMAND_MS);
 
 const author = new User();
 let tarball: string;
+let demoOutput: string;
+let npxOutput: string;
 
+// One checkout serves the demo and the tarball. The image's build packs a checkout in which nothing is installed.
 beforeAll(async () => {
   author.copySources();
+  demoOutput = await author.run('npm', ['run', 'demo']);
+  npxOutput = await author.run('npx', ['--offline', 'tandem', '--version']);
   tarball = await author.pack('abc1234');
+});
+
+test('npm run demo installs, builds and passes in a fresh checkout, where npx then finds tandem', () => {
+  expect(demoOutput).toMatch(/Installing.*Building.*All checks passed/su);
+  expect(npxOutput).toContain('(commit unknown)');
 });
 
 test('the tarball is built without the compiler and the test tools', () => {
@@ -41,11 +51,4 @@ describe('the tarball, installed globally on Node.js 22', () => {
   });
   testInstalledTandem(user, () => 'abc1234');
   testDemo(user);
-});
-
-test('npm run demo installs, builds and passes in a fresh checkout, where npx then finds tandem', async () => {
-  const user = new User();
-  user.copySources();
-  expect(await user.run('npm', ['run', 'demo'])).toMatch(/Installing.*Building.*All checks passed/su);
-  expect(await user.run('npx', ['--offline', 'tandem', '--version'])).toContain('(commit unknown)');
 });

@@ -4,10 +4,6 @@ import { QUICK_PROPERTIES } from './process.ts';
 export interface KafkaContainer {
   /** The host is the one that testcontainers reports, which need not be the loopback. */
   readonly brokers: readonly string[];
-  /** SIGKILL. The container keeps its data. */
-  kill(): Promise<void>;
-  /** Kills the broker if it runs, starts it again on the same address and waits until it serves. */
-  restart(): Promise<void>;
   /** Removes the container. Calling it twice is safe. */
   stop(): Promise<void>;
 }
@@ -47,8 +43,6 @@ export async function startKafkaContainer(properties: Readonly<Record<string, st
     .start();
   return {
     brokers: [address],
-    kill: () => engine.container.stop(engine.container.getById(container.getId()), { timeout: 0 }),
-    restart: () => container.restart({ timeout: 0 }),
     stop: async () => {
       await container.stop({ timeout: 0 });
     },

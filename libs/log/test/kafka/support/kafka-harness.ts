@@ -1,4 +1,4 @@
-import type { Kafka } from '@tandem/testing';
+import type { Kafka, KafkaProcess } from '@tandem/testing';
 
 import { KafkaLog } from '../../../src/kafka/kafka-log.ts';
 import type { Log } from '../../../src/log.ts';
@@ -9,25 +9,19 @@ import { SeverableSockets } from './severable-sockets.ts';
 /** Short enough to wait for in a test; the launcher's brokers allow it. */
 export const SESSION_TIMEOUT_MS = 4000;
 
-/** A process or a container. */
-interface Broker extends Kafka {
-  kill(): Promise<unknown>;
-  restart(): Promise<void>;
-}
-
 /** Runs the contract suite on a real broker. */
 export class KafkaHarness implements LogHarness {
   readonly announcesRebalances = true;
   readonly durability = { prove: (): Promise<DurabilityProof> => this.#prove() };
-  readonly #startBroker: () => Promise<Broker>;
+  readonly #startBroker: () => Promise<KafkaProcess>;
   readonly #sockets = new Map<Log, SeverableSockets>();
-  #broker: Broker | undefined;
+  #broker: KafkaProcess | undefined;
 
-  constructor(startBroker: () => Promise<Broker>) {
+  constructor(startBroker: () => Promise<KafkaProcess>) {
     this.#startBroker = startBroker;
   }
 
-  get broker(): Broker {
+  get broker(): KafkaProcess {
     if (this.#broker === undefined) throw new Error('the broker was not started');
     return this.#broker;
   }
