@@ -15,13 +15,13 @@ describe.each(Array.from({ length: testRuns(1) }, (_, run) => testSeed() + run))
   let calm: Outcome;
   beforeAll(async () => {
     calm = await play(world);
-  }, 120_000);
+  });
 
   describe.each(Object.entries(TROUBLES))('while a cluster %s', (trouble, linkOf) => {
     let troubled: Outcome;
     beforeAll(async () => {
       troubled = await play(world, linkOf(world));
-    }, 120_000);
+    });
 
     test('the same is sent for the other clusters and the other tenant, at the same times', () => {
       const isOthers = ({ name, cluster }: Post): boolean =>
