@@ -35,7 +35,8 @@ export function installedLibraries(oldRoot: string): readonly string[] | undefin
     const own = installed[path] ?? (old.optional === true ? locked[path] : undefined);
     if (own === undefined || identityOf(own) !== identityOf(old)) return undefined;
     const isNested = path.indexOf('node_modules/') < path.lastIndexOf('node_modules/');
-    if (path in installed && !isNested) folders.push(path);
+    // A lock file may still list the libraries of a workspace that is gone.
+    if (!isNested && existsSync(join(ROOT, path))) folders.push(path);
   }
   return folders;
 }
