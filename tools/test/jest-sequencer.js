@@ -14,6 +14,7 @@ const LONGEST = [
   'chaos/alerts-kafka',
   'upgrade/rolling',
   'simulation/worlds',
+  'differential/differential',
   'upgrade/stored-e9a8ea2f',
   'upgrade/stored-7b0213ac',
   'topics/deletions',
