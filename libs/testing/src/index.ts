@@ -14,7 +14,7 @@ export { TcpBalancer } from './launch/tcp-balancer.ts';
 export { projectVolume } from './launch/projected-volume.ts';
 export { memoryDir, tempDir, type TempDir } from './launch/temp-dir.ts';
 export { delay, WAIT_TIMEOUT_MS, settlesWithin, until, type UntilOptions, untilPasses } from './until.ts';
-export { ExcuseTally } from './excuse-tally.ts';
+export { Excuses } from './excuses.ts';
 export { knownFailuresOf, withoutKnownFailures } from './known-failures.ts';
 export { describeMachine, type Machine, machineText } from './machine.ts';
 export { ROOT } from './runner/command.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
+import { Excuses } from '@tandem/testing';
 
-import { Excuses } from '../../harness/judge/excuses.ts';
 import { type Arrivals, record } from './arrivals.ts';
 import { compareHealthyPhase } from './healthy.ts';
 import { PROD, SHORT_PLAN } from './plan.ts';

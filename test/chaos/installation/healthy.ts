@@ -1,6 +1,7 @@
 // While nothing fails, Tandem's store gets exactly the samples and markers that the plain way's gets.
+import type { Excuses } from '@tandem/testing';
+
 import type { Span } from '../../harness/data/samples.ts';
-import type { Excuses } from '../../harness/judge/excuses.ts';
 import type { Arrival, Arrivals, ArrivedSeries } from './arrivals.ts';
 import type { Run } from './run.ts';
 import type { Plan, Way } from './plan.ts';

@@ -1,5 +1,6 @@
 // Judges recorded values by the store's own raw series, and pages by the truth and by those of the plain way.
-import { Excuses } from '../../harness/judge/excuses.ts';
+import { Excuses } from '@tandem/testing';
+
 import { outageOf } from './events.ts';
 import { type Alert, alertsOf, isMissedAtStart, missingPagesOf, owedPagesOf } from './owed-pages.ts';
 import type { Page } from './pager.ts';

@@ -1,7 +1,8 @@
 // The judge knows the truth and the plain way, and nothing about how Tandem decides.
+import { Excuses } from '@tandem/testing';
+
 import type { Span } from '../../harness/data/samples.ts';
 import { compareAnswers, type Comparison, type Vector, type WrongAnswer } from '../../harness/judge/answers.ts';
-import { Excuses } from '../../harness/judge/excuses.ts';
 import type { Arrival, ArrivedSeries } from './arrivals.ts';
 import { queryFor, STEP_MS } from './ask.ts';
 import { ELECTED_KILLED, outageOf } from './events.ts';

@@ -1,5 +1,6 @@
 // A query shows neither one lost scrape nor the scrapes of both replicas side by side, so this looks at the samples.
-import type { Excuses } from '../../harness/judge/excuses.ts';
+import type { Excuses } from '@tandem/testing';
+
 import { neighbours } from '../../harness/judge/promise.ts';
 import type { Arrivals } from './arrivals.ts';
 import type { Run } from './run.ts';

@@ -1,6 +1,7 @@
 // Tandem may do better than the plain way, but no answer of its store may be wrong where the plain way's is right.
+import { Excuses } from '@tandem/testing';
+
 import type { Span } from '../data/samples.ts';
-import { Excuses } from './excuses.ts';
 import { describeDeviation, type Deviation, steadyErrorOf } from './steady-error.ts';
 
 /** The result of an instant query, by the labels of each series. */

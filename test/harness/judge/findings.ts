@@ -1,4 +1,4 @@
-import { Excuses } from './excuses.ts';
+import { Excuses } from '@tandem/testing';
 
 const MAX_EXAMPLES = 5;
 

@@ -1,6 +1,7 @@
 // Judges a copy that changes its replica by the replicas that have scraped throughout.
+import { Excuses } from '@tandem/testing';
+
 import type { Sample, Samples, Span } from '../data/samples.ts';
-import { Excuses } from './excuses.ts';
 import { isMarker, neighbours } from './promise.ts';
 
 export interface SeamBounds {

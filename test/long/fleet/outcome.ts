@@ -1,4 +1,5 @@
-import { Excuses } from '../../harness/judge/excuses.ts';
+import { Excuses } from '@tandem/testing';
+
 import { percentilesOf } from '../../harness/measure/statistics.ts';
 import type { Entry, Labels, Setup, Side } from './journal.ts';
 import { type Cut, EVALUATION_MS, MINUTE_MS, TENANTS } from './plan.ts';

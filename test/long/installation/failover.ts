@@ -1,5 +1,7 @@
 // After the elected replica is killed, live queries must still find a recent sample and a rate. The limits are in
 // seconds, which a busy machine would exceed, so only the long run checks them.
+import { Excuses } from '@tandem/testing';
+
 import { queryFor } from '../../chaos/installation/ask.ts';
 import { ELECTED_KILLED } from '../../chaos/installation/events.ts';
 import { type Finding, samplesAround, seriesBehind, stretchesOf } from '../../chaos/installation/judge.ts';
@@ -9,7 +11,6 @@ import type { Run } from '../../chaos/installation/run.ts';
 import { APP_INSTANCES } from '../../chaos/installation/shapes.ts';
 import { World } from '../../chaos/installation/world.ts';
 import type { Answer, Answers } from '../../harness/judge/answers.ts';
-import { Excuses } from '../../harness/judge/excuses.ts';
 
 export const MAX_AGE_SECONDS = 35;
 /** An interval and the failover timeout, and a batch deadline on either side. */

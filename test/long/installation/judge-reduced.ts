@@ -1,5 +1,6 @@
 // A series of the reduced store's answer is right if the raw store has had about that value lately.
 import { groupBy } from '@tandem/runtime/maps';
+import { Excuses } from '@tandem/testing';
 
 import { queryFor, STEP_MS } from '../../chaos/installation/ask.ts';
 import { outageOf } from '../../chaos/installation/events.ts';
@@ -7,7 +8,6 @@ import { stretchesOf } from '../../chaos/installation/judge.ts';
 import type { BothAnswers } from '../../chaos/installation/reduced.ts';
 import type { Run, When } from '../../chaos/installation/run.ts';
 import type { Answer } from '../../harness/judge/answers.ts';
-import { Excuses } from '../../harness/judge/excuses.ts';
 import { describeDeviation, type Deviation, steadyErrorOf } from '../../harness/judge/steady-error.ts';
 
 export interface ReducedOutcome {

@@ -1,4 +1,5 @@
-import { Excuses } from '../../harness/judge/excuses.ts';
+import { Excuses } from '@tandem/testing';
+
 import { MIB } from '../../harness/measure/process-usage.ts';
 import { DAY_MS, DAYS, END_MS, HOUR_MS, OUTAGE, overlaps, type Period } from './plan.ts';
 import type { Run } from './run.ts';

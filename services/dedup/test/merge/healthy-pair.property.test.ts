@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { ExcuseTally, knownFailuresOf, Random, testRuns, testSeed, withoutKnownFailures } from '@tandem/testing';
+import { Excuses, knownFailuresOf, Random, testRuns, testSeed, withoutKnownFailures } from '@tandem/testing';
 
 import { play, type Stored } from '../play/play.ts';
 import type { Loop } from '../play/senders.ts';
@@ -16,12 +16,12 @@ const SEEDS = Array.from({ length: testRuns(36) }, (_, n) => 1000 * testSeed() +
 /** These seeds give rare timings that dedup could take for a missed scrape, such as two slow jobs writing one `up`. */
 const RARE_SEEDS = [1073, 1138, 1186, 1256, 1362, 1439, 1539, 1612, 2211, 31_337_002_025, 31_337_002_076];
 
-const excuses = new ExcuseTally('the healthy pairs');
-afterAll(() => excuses.print());
+const excuses = new Excuses();
+afterAll(() => excuses.print('the healthy pairs'));
 
 async function departuresOf(seed: number): Promise<readonly string[]> {
   const { departures, excused } = judgeHealthy(await playHealthy(seed));
-  excuses.add(excused);
+  excuses.addEach(excused);
   return departures;
 }
 

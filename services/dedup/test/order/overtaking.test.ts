@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { rejectRecord } from '@tandem/records';
 import { decode, decompress } from '@tandem/remote-write';
-import { ExcuseTally, knownFailuresOf, Random, testRuns, testSeed, withoutKnownFailures } from '@tandem/testing';
+import { Excuses, knownFailuresOf, Random, testRuns, testSeed, withoutKnownFailures } from '@tandem/testing';
 
 import type { DedupSettings } from '../../src/index.ts';
 import {
@@ -82,8 +82,8 @@ function decisionsOf(storage: SimulatedStorage): unknown[] {
 
 const ascending = (times: readonly number[]): number[] => times.toSorted((a, b) => a - b);
 
-const excuses = new ExcuseTally('the overtaking requests');
-afterAll(() => excuses.print());
+const excuses = new Excuses();
+afterAll(() => excuses.print('the overtaking requests'));
 
 /** Plays the story of a seed with some replicas, and returns what is wrong with the output. */
 async function failuresOf(seed: number, replicas: readonly (string | undefined)[]): Promise<readonly string[]> {
@@ -132,8 +132,8 @@ async function failuresOf(seed: number, replicas: readonly (string | undefined)[
     );
     const misplaced = [...ordered.filter((time, at) => time < (ordered[at - 1] ?? time)), ...refused];
     if (misplaced.length === 0) continue;
-    if (story.retry !== RETRY) excuses.add(['a series is out of order after a retry of up to five minutes']);
-    else if (startsFresh) excuses.add(['a series that starts with a fresh sample is out of order']);
+    if (story.retry !== RETRY) excuses.add('a series is out of order after a retry of up to five minutes');
+    else if (startsFresh) excuses.add('a series that starts with a fresh sample is out of order');
     else fail(`${name} is out of order at ${misplaced.join()}`);
   }
   const replayed = await run(requests, { instances: 4, settings });

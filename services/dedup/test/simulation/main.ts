@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { parseArgs } from 'node:util';
 
-import { ExcuseTally } from '@tandem/testing';
+import { Excuses } from '@tandem/testing';
 
 import { simulate } from './simulation.ts';
 import { traceOf, violationText } from './trace.ts';
@@ -24,7 +24,7 @@ const lines = numberOf('lines', 30);
 
 const beganMs = performance.now();
 const counts = new Map<string, number>();
-const excuses = new ExcuseTally('the simulation');
+const excuses = new Excuses();
 let runs = 0;
 let failed = 0;
 let lapsed = 0;
@@ -39,7 +39,7 @@ for (; runs < maxRuns && performance.now() - beganMs < minutes * 60_000; runs++)
   for (const rule of new Set(violations.map((violation) => violation.rule))) count(`worlds that break "${rule}"`, 1);
   for (const rule of new Set(lapses.map((lapse) => lapse.rule))) count(`worlds with a lapse of "${rule}"`, 1);
   if (lapses.length > 0) lapsed++;
-  excuses.add([...simulation.excused, ...lapses.map(() => 'two faults come at once')]);
+  excuses.addEach([...simulation.excused, ...lapses.map(() => 'two faults come at once')]);
   if (lapses.length > 0 && maxRuns === 1 && violations.length === 0) print(traceOf(simulation, lines, values.series));
   const [first] = violations;
   if (first === undefined) continue;
@@ -51,7 +51,7 @@ for (; runs < maxRuns && performance.now() - beganMs < minutes * 60_000; runs++)
     );
 }
 for (const name of [...counts.keys()].sort()) print(`${String(counts.get(name)).padStart(9)} ${name}`);
-excuses.print();
+excuses.print('the simulation');
 print(`${runs} runs, ${failed} failed, ${lapsed} with a lapse, ${Math.round((performance.now() - beganMs) / 1000)} s`);
 process.exitCode = failed === 0 && lapsed <= MAX_LAPSES * runs + 3 ? 0 : 1;
 

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { ExcuseTally, knownFailuresOf } from '@tandem/testing';
+import { Excuses, knownFailuresOf } from '@tandem/testing';
 
 import { FIRST_SEEDS, UNIT_SEEDS } from './seeds.ts';
 import { simulate } from './simulation.ts';
@@ -13,20 +13,20 @@ import { TWISTS } from './world/twists.ts';
 // The simulated log adds a listener to the claim's signal at every wait.
 setMaxListeners(0);
 
-const excuses = new ExcuseTally('the simulation');
-afterAll(() => excuses.print());
+const excuses = new Excuses();
+afterAll(() => excuses.print('the simulation'));
 
 describe('a simulated world', () => {
   test.each(UNIT_SEEDS)('with seed %i keeps both promises for every target', async (seed) => {
     const simulation = await simulate(seed);
-    excuses.add(simulation.excused);
+    excuses.addEach(simulation.excused);
     expect(simulation.violations.length + simulation.lapses.length === 0 ? '' : traceOf(simulation)).toBe('');
   });
 
   for (const { seed, what, violations: known } of knownFailuresOf('simulation')) {
     test(`a known failure with seed ${seed}: ${what}`, async () => {
       const { violations, lapses, excused } = await simulate(seed);
-      excuses.add(excused);
+      excuses.addEach(excused);
       expect([...violations, ...lapses].map(violationText)).toEqual(known);
     });
   }

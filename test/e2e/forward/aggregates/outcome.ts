@@ -1,5 +1,6 @@
+import { Excuses } from '@tandem/testing';
+
 import type { Span } from '../../../harness/data/samples.ts';
-import { Excuses } from '../../../harness/judge/excuses.ts';
 import { describeDeviation, type Deviation, steadyErrorOf } from '../../../harness/judge/steady-error.ts';
 import type { Answers } from './ask.ts';
 import type { View } from './questions.ts';

@@ -1,5 +1,6 @@
+import { Excuses } from '@tandem/testing';
+
 import type { Sample } from '../../../harness/data/samples.ts';
-import { Excuses } from '../../../harness/judge/excuses.ts';
 import { Findings } from '../../../harness/judge/findings.ts';
 import {
   type Delivered,

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { ExcuseTally, knownFailuresOf, promtool3, testRuns, testSeed, withoutKnownFailures } from '@tandem/testing';
+import { Excuses, knownFailuresOf, promtool3, testRuns, testSeed, withoutKnownFailures } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { DAMAGES } from './damages.ts';
@@ -13,7 +13,7 @@ const SEEDS = [...HARD_SEEDS, ...Array.from({ length: testRuns(4) }, (_, run) =>
 // The ranges of Prometheus 2 include their start, which gives other sums.
 const describeWithPromtool = await requires(promtool3);
 const runs = new Map<number, DifferentialRun>();
-const excuses = new ExcuseTally('the differential test');
+const excuses = new Excuses();
 
 /** Plays each seed only once, because the judge's own tests damage the same runs. */
 async function runOf(seed: number): Promise<DifferentialRun> {
@@ -25,7 +25,7 @@ async function runOf(seed: number): Promise<DifferentialRun> {
 async function expectViolations(seed: number, known: readonly string[]): Promise<void> {
   const run = await runOf(seed);
   const { violations, excused } = judge(run);
-  excuses.add(excused);
+  excuses.addEach(excused);
   const story = [
     ...run.clusters.map(({ name, trouble, from, length }) => `${name} ${trouble} at ${from} s (${length} s)`),
     ...run.edits.map(({ at, what, by }) => `a ${by} at ${at} s ${what}`),
@@ -35,7 +35,7 @@ async function expectViolations(seed: number, known: readonly string[]): Promise
 }
 
 describeWithPromtool('beside Prometheus', () => {
-  afterAll(() => excuses.print());
+  afterAll(() => excuses.print('the differential test'));
 
   test.each(withoutKnownFailures('differential', SEEDS))(
     'rules record and page as in Prometheus, whatever happens to clusters and rule files (seed %d)',

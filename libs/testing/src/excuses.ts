@@ -6,6 +6,10 @@ export class Excuses {
     if (count > 0) this.#counts.set(reason, (this.#counts.get(reason) ?? 0) + count);
   }
 
+  addEach(reasons: readonly string[]): void {
+    for (const reason of reasons) this.add(reason);
+  }
+
   addAll(other: Excuses): void {
     for (const [reason, count] of other.#counts) this.add(reason, count);
   }
