@@ -21,7 +21,7 @@ import { ActiveRules, createRollup, type RollupSettings } from '@tandem/rollup';
 import { rollupSettings } from '@tandem/rollup/setup';
 import { readRules } from '@tandem/rule-sources';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
-import { SYSTEM_CLOCK } from '@tandem/runtime/time';
+import { type Clock, SYSTEM_CLOCK } from '@tandem/runtime/time';
 import { delay, tempDir, until } from '@tandem/testing';
 import { topicOptions } from '@tandem/topics/setup';
 
@@ -47,6 +47,8 @@ export interface StageOptions {
   /** The section `stream` of a real log. The default is a log in memory. */
   readonly stream?: object;
   readonly dedup?: object;
+  /** The clock of dedup's timers. The default is the machine's. */
+  readonly dedupClock?: Clock;
   readonly alerting?: object;
   /** The limit on pending evaluations. */
   readonly maxPending?: number;
@@ -162,7 +164,7 @@ export class Stage {
     const dedup = createDedup({
       ...common,
       instance: 'test',
-      clock: SYSTEM_CLOCK,
+      clock: this.#options.dedupClock ?? SYSTEM_CLOCK,
       topics: dedupTopics(prefix),
       log: replacing(log, { read: (request) => this.#readUnlessStalled(request) }),
       leases: new MemoryLeaseStore(),

@@ -13,6 +13,7 @@ import { type Points, Stage } from '../stage.ts';
 import { askPrometheus } from './oracle.ts';
 import { pathOf } from './primaries.ts';
 import { type Edit, editsOf, FIRST_FILE, INTERVAL, type RuleFile } from './rules.ts';
+import { HASTY_CLOCK, withVirtualTimers } from './virtual-timers.ts';
 import { agentsOf, backAt, type Cluster, clustersOf, END, hasStopped, queuesOf, STEP } from './world.ts';
 
 /** An operator retires a cluster this many seconds after it has stopped. */
@@ -42,7 +43,15 @@ export async function play(seed: number): Promise<DifferentialRun> {
   const pager = new Pager();
   const { arrivals } = new Agents(clusters.flatMap(agentsOf));
   const { groups } = FIRST_FILE;
-  const stage = new Stage({ rules: {}, groups, interval: `${INTERVAL}s`, requests, arrivals, pager });
+  const stage = new Stage({
+    rules: {},
+    groups,
+    interval: `${INTERVAL}s`,
+    requests,
+    arrivals,
+    pager,
+    dedupClock: HASTY_CLOCK,
+  });
   const folder = tempDir('differential');
   const versions = [FIRST_FILE, ...edits.map(({ file }) => file)];
   const write = (file: RuleFile): void => {
@@ -65,12 +74,13 @@ export async function play(seed: number): Promise<DifferentialRun> {
   let raw: SeriesByName = new Map();
   let inTime: SeriesByName = new Map();
   write(FIRST_FILE);
-  await stage.run(async () => {
+  const passAndRead = async (): Promise<void> => {
     await stage.passTo(END, STEP, act);
     recorded = await stage.read('rollups');
     raw = await stage.read('deduped');
     inTime = await stage.read('deduped', (record) => !isFromDeadStandby(record, clusters));
-  });
+  };
+  await withVirtualTimers(() => stage.run(passAndRead));
   await folder.remove();
   inTime = withoutLongBacklogs(inTime, clusters);
   const expected = await askPrometheus(raw);
