@@ -1,5 +1,8 @@
 // The seeds with which Tandem is known to break a promise. Each test runs all of its entries, and expects exactly their
 // violations: a crash, another violation or none at all fails it. Whoever mends one moves its seed to the test's own.
+//
+// One failure has no seed, because it needs an overloaded machine. With `periodMs: 30_000`, the short installation loses
+// pages of the single agent's alerts while the pairs restart.
 
 export interface KnownFailure {
   /** The name of the test's file, up to the first dot. */

@@ -10,7 +10,7 @@ export class PositionWatch {
   readonly #watching: Promise<unknown>;
   #isOver = false;
 
-  constructor(log: Log, prefix: string, target: string) {
+  constructor(log: Pick<Log, 'committed'>, prefix: string, target: string) {
     this.#watching = Promise.all([
       this.#watch(log, `${prefix}dedup`, topicName(prefix, 'samples')),
       this.#watch(log, `${prefix}forward.${target}`, topicName(prefix, 'deduped')),
@@ -36,7 +36,7 @@ export class PositionWatch {
     await this.#watching;
   }
 
-  async #watch(log: Log, group: string, topic: string): Promise<void> {
+  async #watch(log: Pick<Log, 'committed'>, group: string, topic: string): Promise<void> {
     for (let partition = 0; !this.#isOver; partition = (partition + 1) % PARTITIONS) {
       const name = `${group} ${partition}`;
       const before = this.#positions.get(name) ?? 0;
