@@ -1,8 +1,10 @@
 // The seeds with which Tandem is known to break a promise. Each test runs all of its entries, and expects exactly their
 // violations: a crash, another violation or none at all fails it. Whoever mends one moves its seed to the test's own.
 //
-// One failure has no seed, because it needs an overloaded machine. With `periodMs: 30_000`, the short installation loses
-// pages of the single agent's alerts while the pairs restart.
+// These failures have no seed. They showed in the short installation, on a machine so busy that Tandem fell behind:
+// - Alerts that lasted for 30 s or a minute never paged: `"firing" for OwnPeriod{edge} … never came from Tandem`.
+// - A target that a standby vmagent had renamed first counted twice for 9 s: `renamed_cores` was 96, not 48.
+// - A counter that differs by replica leapt when the elected vmagent died: the rate of `self_queries_total` was 54, not 1.
 
 export interface KnownFailure {
   /** The name of the test's file, up to the first dot. */

@@ -18,11 +18,28 @@ const CORES = availableParallelism();
 const WAITING_WORKERS = Math.min(3 * CORES, 12);
 const START_WHEN_IDLE = [`--reporters=${join(ROOT, 'tools/test/start-when-idle.js')}`, '--reporters=default'];
 
+/** Its senders scrape every three seconds. Beside other servers, Tandem falls a minute behind them. */
+const NEEDS_A_CORE = /\/installation\.chaos\.ts$/u;
+/** These have clocks of their own, so they can take whatever CPU is left. */
+const ONLY_COMPUTES = /\/(?:worlds|differential)\.chaos\.ts$/u;
+
+/** Runs test files of any lanes. The installation goes first, with only work of a lower priority beside it. */
+export async function runFiles(files: readonly string[], flags: readonly string[]): Promise<Result[]> {
+  const urgent = files.filter((file) => NEEDS_A_CORE.test(file));
+  const computing = files.filter((file) => ONLY_COMPUTES.test(file));
+  const pooled = files.filter((file) => !urgent.includes(file) && !computing.includes(file));
+  const runInForeground = async (): Promise<Result[]> => [
+    ...(await runJest(urgent, { workers: 1, flags })),
+    ...(await runInPool(pooled, flags)),
+  ];
+  return (await Promise.all([runInForeground(), runJest(computing, { workers: 1, flags, wrap: inBackground })])).flat();
+}
+
 /**
- * Runs test files of any lanes. Those that start processes share one pool of workers, so that short files fill the
+ * Files that start processes share one pool of workers, so that short files fill the
  * time beside long ones. Those that need a network of their own cannot join that Jest, and take turns beside it.
  */
-export async function runFiles(files: readonly string[], flags: readonly string[]): Promise<Result[]> {
+async function runInPool(files: readonly string[], flags: readonly string[]): Promise<Result[]> {
   const apart = inLanes(files, ['chaos', 'release']).filter((file) => file.includes('/namespaces/'));
   const others = files.filter((file) => !apart.includes(file));
   const runInOwnNetworks = async (): Promise<Result[]> => [

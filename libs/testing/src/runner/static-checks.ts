@@ -15,8 +15,8 @@ export function build(): Promise<Result> {
 export async function checkStatically(): Promise<Result[]> {
   const generated = await Promise.all([
     step('lock file', ['node', 'tools/check/lockcheck.mjs']),
-    step('generated files', ['node', 'tools/generate/main.mjs', '--check']),
-    step('project references', ['nx', 'sync:check']),
+    step('generated files', inBackground(['node', 'tools/generate/main.mjs', '--check'])),
+    step('project references', inBackground(['nx', 'sync:check'])),
   ]);
   const format = await step('format', inBackground(['oxfmt', '--check']));
   // One linter takes all packages, because each start of it costs seconds. Its rule on module boundaries reads the graph
