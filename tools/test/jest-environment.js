@@ -37,6 +37,11 @@ export default class extends TestEnvironment {
     this.#testPath = context.testPath;
   }
 
+  /** `describe-files.js` needs the tree of tests, which Jest shows only to an environment. */
+  handleTestEvent({ name }, state) {
+    if (name === 'setup') this.global[Symbol.for('tandem.jestState')] = state;
+  }
+
   /** Jest's report has no place for a file's CPU time, so `npm test` names a file for it. */
   async teardown() {
     await super.teardown();

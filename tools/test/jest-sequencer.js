@@ -1,6 +1,6 @@
 import sequencer from '@jest/test-sequencer';
 
-/** The longest files of the lane `chaos`. Those that mostly wait go first, beside the linter and the containers. */
+/** The longest files of the lane `chaos`. Those that mostly wait go first, beside the containers. */
 const LONGEST = [
   'install/install',
   'alerting/agents',
@@ -10,11 +10,8 @@ const LONGEST = [
   'outages/broker',
   'aggregates/aggregates',
   'chaos/members',
-  'installation/installation',
   'chaos/alerts-kafka',
   'upgrade/rolling',
-  'simulation/worlds',
-  'differential/differential',
   'upgrade/stored-e9a8ea2f',
   'upgrade/stored-7b0213ac',
   'topics/deletions',
@@ -26,6 +23,9 @@ const SLOWEST_FIRST = [
   ...LONGEST.map((name) => new RegExp(`/${name}\\.chaos\\.ts$`, 'u')),
   /\.(?:chaos|release)\.ts$/u,
   /\.e2e\.ts$|\/(?:kafka|redis)\/[^/]+\.itest\.ts$/u,
+  // These batches of unit files run whole services.
+  /\/services-dedup-\d+\.test\.ts$/u,
+  /\/services-(?:tandem|rollup|forward)-\d+\.test\.ts$/u,
   /./u,
 ];
 

@@ -4,6 +4,7 @@ import { join, relative } from 'node:path';
 
 import { tempDir } from '../launch/temp-dir.ts';
 import { SHORT_RUN_FLAGS } from '../launch/v8-flags.ts';
+import { BATCH_FOLDER } from './batches.ts';
 import { type Command, ROOT, run } from './command.ts';
 import { withoutExtraCertificates } from './extra-certificates.ts';
 import { failure, type Result } from './results.ts';
@@ -97,5 +98,8 @@ export function resultsOf(files: readonly string[], reported: readonly ReportedF
 export function listTestFiles(patterns: readonly string[]): string[] {
   const args = [...JEST, '--listTests', '--json', '--', ...patterns];
   const files = JSON.parse(execFileSync(process.execPath, args, { cwd: ROOT, encoding: 'utf8' })) as readonly string[];
-  return files.map((file) => relative(ROOT, file)).sort();
+  return files
+    .map((file) => relative(ROOT, file))
+    .filter((file) => !file.startsWith(BATCH_FOLDER))
+    .sort();
 }

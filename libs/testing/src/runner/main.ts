@@ -3,6 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 
 import { describeMachine, machineText } from '../machine.ts';
 import { testSeed } from '../random.ts';
+import { inBatches } from './batches.ts';
 import { say } from './command.ts';
 import { listTestFiles } from './jest.ts';
 import { inLanes } from './lanes.ts';
@@ -11,6 +12,9 @@ import { runFiles } from './pool.ts';
 import { failure, hasFailed, type Result, withSecondRuns } from './results.ts';
 import { build, checkStatically } from './static-checks.ts';
 import { summary } from './summary.ts';
+
+/** Up to this many files are done sooner side by side than in one batch. */
+const FEW_FILES = 10;
 
 // A daemon would outlive the run.
 process.env['NX_DAEMON'] = 'false';
@@ -53,12 +57,15 @@ async function check(options: Options): Promise<Result[]> {
 
 async function runWithChecks(
   files: readonly string[],
-  { jestFlags: flags, static: isStatic }: Options,
+  { jestFlags: flags, static: isStatic, slowest }: Options,
 ): Promise<Result[]> {
-  const results = (await Promise.all([isStatic ? checkStatically() : [], runFiles(files, flags)])).flat();
+  const run = (some: readonly string[]): Promise<Result[]> => runFiles(some, flags);
+  const isBatched = !slowest && files.length > FEW_FILES;
+  const tests = isBatched ? inBatches(files, run) : run(files);
+  const results = (await Promise.all([isStatic ? checkStatically() : [], tests])).flat();
   if (files.length === 1) return results;
   return withSecondRuns(results, (name) => {
     say(`\n${name} has failed, and runs once more by itself.`);
-    return runFiles([name], flags);
+    return run([name]);
   });
 }

@@ -8,7 +8,7 @@ export const USAGE = `usage: npm test -- [options] [patterns of paths] [-- flags
                Default: unit. With patterns: ${USUAL_LANES.join(', ')}, and that of a file that you name.
   --built      Do not check types and build first. Patterns that match only unit tests imply this.
   --tally=FILE Add the results to those in this file, and sum all of them up.
-  --slowest    List the time of every file, not only of the slowest ten.
+  --slowest    List the time of every file. Unit files then run one by one, and not in batches.
   --static     Also check generated files, lint and format, as npm run check does.`;
 
 export interface Options {
