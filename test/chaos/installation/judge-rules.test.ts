@@ -10,7 +10,7 @@ import { periodicAlertsOf, recordingRulesOf } from './rules.ts';
 type Seen = Parameters<typeof judgeRules>[0];
 
 /** This period ends at second 60. */
-const FIRST = 1440;
+const FIRST = 2881;
 
 /** Pages that fire and resolve by turns, at these seconds. */
 function pages(way: Way, labels: Page['labels'], seconds: readonly number[]): Page[] {
@@ -25,8 +25,8 @@ function pages(way: Way, labels: Page['labels'], seconds: readonly number[]): Pa
 function periodicPages(way: Way, periods: readonly number[], lateSeconds = 0): Page[] {
   return periodicAlertsOf(SHORT_PLAN).flatMap((alertname) =>
     periods.flatMap((period) => {
-      const second = 13 + 60 * period + lateSeconds;
-      return pages(way, { alertname, period: `${FIRST + period}` }, [second, second + 60]);
+      const second = 33 + 30 * period + lateSeconds;
+      return pages(way, { alertname, period: `${FIRST + period}` }, [second, second + 30]);
     }),
   );
 }

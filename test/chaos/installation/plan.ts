@@ -37,11 +37,6 @@ export interface Plan {
   readonly pastMs: number;
   /** The range of `rate`. */
   readonly windowMs: number;
-  /**
-   * How long each periodic alert fires. Tandem sends no alert that is over before its rules have caught up, and the judge
-   * excuses no lost page, so this must outlast the stalls of a busy machine.
-   */
-  readonly periodMs: number;
   /** A sender keeps a sample for up to this long before it sends it. */
   readonly batchMs: number;
   /** How much longer than the plain way Tandem may take to deliver a sample, on an idle machine. */
@@ -87,7 +82,6 @@ export const SHORT_PLAN: Plan = {
   otherIntervalsMs: [2000, 9000, 60_000],
   pastMs: 10_000,
   windowMs: 20_000,
-  periodMs: 60_000,
   batchMs: 1000,
   slackMs: 3000,
   askEveryMs: 3000,

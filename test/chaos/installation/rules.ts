@@ -27,11 +27,12 @@ interface Group {
 export const OWN_GROUP = 'own';
 /** The label of the alerts that are meant to fire. It has the number of the period that the exporters' clock shows. */
 export const PERIOD = 'period';
+const PERIOD_INTERVALS = 10;
 const PREFIX = 'ruled:';
 
 /** Each such alert fires for one period, and the next one takes over. */
-export function periodSecondsOf({ periodMs }: Plan): number {
-  return periodMs / 1000;
+export function periodSecondsOf({ intervalMs }: Plan): number {
+  return (PERIOD_INTERVALS * intervalMs) / 1000;
 }
 
 export function isRuleResult(metric = ''): boolean {

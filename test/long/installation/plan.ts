@@ -10,7 +10,6 @@ export const LONG_PLAN: Plan = {
   otherIntervalsMs: [5000, 60_000, 600_000],
   pastMs: 120_000,
   windowMs: 60_000,
-  periodMs: 150_000,
   batchMs: 5000,
   slackMs: 1500,
   askEveryMs: 2000,
