@@ -19,13 +19,13 @@ const WAITING_WORKERS = Math.min(3 * CORES, 12);
 const START_WHEN_IDLE = [`--reporters=${join(ROOT, 'tools/test/start-when-idle.js')}`, '--reporters=default'];
 
 /** Its senders scrape every three seconds. Beside other servers, Tandem falls a minute behind them. */
-const NEEDS_A_CORE = /\/installation\.chaos\.ts$/u;
+const NEEDS_A_CORE = 'test/chaos/installation/installation.chaos.ts';
 /** These have clocks of their own, so they can take whatever CPU is left. */
 const ONLY_COMPUTES = /\/(?:worlds|differential)\.chaos\.ts$/u;
 
 /** Runs test files of any lanes. The installation goes first, with only work of a lower priority beside it. */
 export async function runFiles(files: readonly string[], flags: readonly string[]): Promise<Result[]> {
-  const urgent = files.filter((file) => NEEDS_A_CORE.test(file));
+  const urgent = files.filter((file) => file === NEEDS_A_CORE);
   const computing = files.filter((file) => ONLY_COMPUTES.test(file));
   const pooled = files.filter((file) => !urgent.includes(file) && !computing.includes(file));
   const runInForeground = async (): Promise<Result[]> => [
