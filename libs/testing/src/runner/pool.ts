@@ -27,7 +27,7 @@ const ONLY_COMPUTES = /\/(?:worlds|differential)\.chaos\.ts$/u;
 export async function runFiles(files: readonly string[], flags: readonly string[]): Promise<Result[]> {
   const urgent = files.filter((file) => file === NEEDS_A_CORE);
   const computing = files.filter((file) => ONLY_COMPUTES.test(file));
-  const pooled = files.filter((file) => !urgent.includes(file) && !computing.includes(file));
+  const pooled = files.filter((file) => file !== NEEDS_A_CORE && !computing.includes(file));
   const runInForeground = async (): Promise<Result[]> => [
     ...(await runJest(urgent, { workers: 1, flags })),
     ...(await runInPool(pooled, flags)),
