@@ -3,7 +3,7 @@
 //
 // These failures have no seed. They showed in the short installation, on a machine so busy that Tandem fell behind:
 // - Alerts that lasted for 30 s or a minute never paged: `"firing" for OwnPeriod{edge} … never came from Tandem`.
-// - A target that a standby vmagent had renamed first counted twice for 9 s: `renamed_cores` was 96, not 48.
+// - The standby vmagent renamed a target first, and queries counted it twice for 9 s: `renamed_cores` was 96, not 48.
 // - A counter that differs by replica leapt when the elected vmagent died: the rate of `self_queries_total` was 54, not 1.
 
 export interface KnownFailure {

@@ -17,7 +17,7 @@ export interface Batch {
   readonly files: readonly string[];
 }
 
-/** Groups neighbours in a package, which import the same modules. */
+/** Puts neighbouring files of a package into one batch, because they import the same modules. */
 export function batchesOf(files: readonly string[]): Batch[] {
   return [...new Set(files.map(packageOf))].flatMap((name) => {
     const own = files.filter((file) => packageOf(file) === name);

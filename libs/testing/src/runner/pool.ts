@@ -18,9 +18,9 @@ const CORES = availableParallelism();
 const WAITING_WORKERS = Math.min(3 * CORES, 12);
 const START_WHEN_IDLE = [`--reporters=${join(ROOT, 'tools/test/start-when-idle.js')}`, '--reporters=default'];
 
-/** Its senders scrape every three seconds. Beside other servers, Tandem falls a minute behind them. */
+/** If this file shares the CPU with other files' servers, its Tandem falls a minute behind the senders. */
 const NEEDS_A_CORE = 'test/chaos/installation/installation.chaos.ts';
-/** These have clocks of their own, so they can take whatever CPU is left. */
+/** These files have clocks of their own, so they can take whatever CPU is left. */
 const ONLY_COMPUTES = /\/(?:worlds|differential)\.chaos\.ts$/u;
 
 /** Runs test files of any lanes. The installation goes first, with only work of a lower priority beside it. */
