@@ -11,6 +11,7 @@ import { type ClusterStatus, clusterStatus, type ShardStatus, silentPins } from 
 import { LeaseKeeper } from './clusters/lease-keeper.ts';
 import { purgeLeases } from './clusters/lease-purge.ts';
 import type { InstanceContext } from './context.ts';
+import { MergeBudget } from './merge-budget.ts';
 import { DEDUP_METRICS } from './metrics.ts';
 import { suddenGains } from './output/series-growth.ts';
 import { type ClaimStatus, ClaimWorker, type WorkerContext } from './partition/claim-worker.ts';
@@ -27,7 +28,7 @@ import { timedReader } from './timed-reader.ts';
 const LEFT_WAITING =
   'samples wait at a hole; the next instance resumes them, but one of an earlier release may lose them';
 
-export interface DedupOptions extends Omit<InstanceContext, 'reader' | 'appender' | 'metrics'> {
+export interface DedupOptions extends Omit<InstanceContext, 'reader' | 'appender' | 'metrics' | 'budget'> {
   readonly log: Log;
   /** Takes the log's place for joining groups. */
   readonly groups?: Pick<ConsumerGroups, 'join'> | undefined;
@@ -103,8 +104,15 @@ export class DedupService implements Component {
     const logger = throttleLogger(options.logger, { now: options.now });
     const metrics = options.metrics.instruments(DEDUP_METRICS);
     const { updateTimeoutMs, updateTimeoutJitterMs } = settings.elections;
-    const reader = timedReader(log, [topics.samples, topics.heartbeats]);
-    const context = { ...options, reader, appender: log, logger, metrics };
+    const reader = timedReader(log, [topics.samples, topics.heartbeats], (bytes) => metrics.reread.inc(bytes));
+    const context = {
+      ...options,
+      reader,
+      appender: log,
+      logger,
+      metrics,
+      budget: new MergeBudget(settings.mergeLimits),
+    };
     const renewAfterMs = updateTimeoutMs + updateTimeoutJitterMs;
     const lease = { store: options.leases, owner: options.instance, ttlMs: settings.leaseTtlMs, renewAfterMs };
     this.#context = {
@@ -229,6 +237,7 @@ export class DedupService implements Component {
         ...this.#context.leases.degraded,
         ...this.#context.limit.degraded,
         ...silentPins(clusters),
+        ...this.#processors.flatMap(({ merges }) => merges.degraded),
         ...foreignNote(workers, ''),
         ...foreignNote(electors, ' of heartbeats'),
         ...waitingNote(sum(this.#processors.map(({ shards }) => shards.waiting.long))),
@@ -249,11 +258,13 @@ export class DedupService implements Component {
     metrics.claims.set(this.#workersOf('samples').length);
     metrics.settingsForeign.set([...this.#workers].filter(({ hasForeignSettings }) => hasForeignSettings).length);
     metrics.series.set(this.seriesCount());
-    const parts = [...processors.map(({ state }) => state.index), ...merges];
+    const parts = [...processors.map(({ state }) => state.index), ...merges.map(({ open }) => open)];
     metrics.seriesBytes.set(sum(parts.map(({ memoryBytes }) => memoryBytes)));
     metrics.seamsOpen.set(merges.filter(({ isReading }) => isReading).length);
     metrics.fillsOpen.set(merges.filter(({ state }) => state.fill !== undefined).length);
-    metrics.standbysRead.set(merges.filter(({ readsStandbys }) => readsStandbys).length);
+    metrics.standbysRead.set(merges.filter(({ open }) => open.all.size > 0).length);
+    metrics.heldSamples.set(sum(merges.map(({ open }) => open.samples)));
+    metrics.queuedTargets.set(sum(merges.map(({ open }) => open.withStanding('queued').length)));
     metrics.leftOutTargets.set(sum(merges.map(({ leftOut }) => leftOut)));
     this.#collectClusters();
     metrics.waitingShards.set(sum(processors.map(({ shards }) => shards.waiting.all)));

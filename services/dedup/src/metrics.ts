@@ -133,6 +133,24 @@ export const DEDUP_METRICS = {
     name: 'tandem_dedup_taken_back_samples_total',
     help: 'Samples that waited at a hole and are never emitted, because a clock that was ahead stamped them and has been set back.',
   }),
+  reread: counter({
+    name: 'tandem_dedup_reread_bytes_total',
+    help: 'Bytes of record values that dedup has read again, to take a partition over or to fill a hole.',
+  }),
+  heldSamples: gauge({
+    name: 'tandem_dedup_merge_held_samples',
+    overThreads: 'sum',
+    help: 'Decoded samples of all replicas that the merge holds in memory.',
+  }),
+  queuedTargets: gauge({
+    name: 'tandem_dedup_merge_queued_targets',
+    overThreads: 'sum',
+    help: 'Targets whose samples wait in the log for their turn, because the merge is at its memory budget.',
+  }),
+  unmerged: counter({
+    name: 'tandem_dedup_unmerged_samples_total',
+    help: 'Samples of the elected replica that were emitted without filling the gaps before them, because the merge was over its memory budget.',
+  }),
   standbysRead: gauge({
     name: 'tandem_dedup_standbys_read',
     help: "Clusters and shards whose standbys' samples are decoded, because a target began, ended or has a hole.",
@@ -166,7 +184,7 @@ export const DEDUP_METRICS = {
   }),
   fillForgotten: counter({
     name: 'tandem_dedup_fill_bodies_forgotten_total',
-    help: 'Request bodies that could not be used to fill a hole, because the buffer was full or the record is unreadable or gone.',
+    help: 'Request bodies that could not be used to fill a hole, because the record is unreadable or gone.',
   }),
   farAhead: counter({
     name: 'tandem_dedup_far_ahead_samples_total',

@@ -166,6 +166,15 @@ export class SeriesTable extends SeriesRows {
     return -Infinity;
   }
 
+  /** Checks whether two series differ in nothing but their fingerprints and their values. */
+  isAlike(row: number, other: number): boolean {
+    const { words } = this;
+    for (let word = FIRST_DISTANCE; word <= STATE; word++) {
+      if (words[row * WORDS + word] !== words[other * WORDS + word]) return false;
+    }
+    return this.lastMs(row) === this.lastMs(other);
+  }
+
   /** Classifies a sample without recording it. The first sample of a series is `newer`. */
   orderOf(row: number, timestampMs: number): SampleOrder {
     const behindMs = this.lastMs(row) - timestampMs;

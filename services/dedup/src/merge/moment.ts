@@ -1,9 +1,12 @@
 import type { OutputOptions } from '../output/deduped-output.ts';
+import type { Origin } from '../output/emitted-targets.ts';
 import type { SupplyingReplica } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
-import type { OpenTargets } from './open-targets.ts';
 import type { OutputView } from './output-view.ts';
-import type { SampleReader } from './sample-reader.ts';
+import type { Listed } from './sent/listed.ts';
+import type { OpenTargets } from './sent/open-targets.ts';
+import type { SampleReader } from './sent/sample-reader.ts';
+import { progressOf } from './situation.ts';
 import type { Stream } from './stream.ts';
 
 /** The moment at which decisions are taken. */
@@ -21,4 +24,13 @@ export interface Moment {
   readonly offset: number;
   /** The merge has been given the records before this offset. */
   readonly until: number;
+}
+
+/** Returns in whose name the samples of a record are emitted. */
+export function originOf(
+  { view, elected }: Moment,
+  { replica, arrivedMs }: Pick<Listed, 'replica' | 'arrivedMs'>,
+): Origin {
+  const reachedMs = progressOf(view.situation, replica)?.reachedMs ?? Infinity;
+  return { replica, epoch: elected.epoch, seenMs: Math.min(reachedMs, arrivedMs) };
 }

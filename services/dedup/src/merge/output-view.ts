@@ -1,20 +1,19 @@
-import { HOLE_INTERVALS, isFarAhead, LONGEST_INTERVAL_MS, type SeriesTable } from '@tandem/prometheus/series';
+import {
+  FAR_AHEAD_MS,
+  HOLE_INTERVALS,
+  isFarAhead,
+  LONGEST_INTERVAL_MS,
+  QUEUES_APART_MS,
+  type SeriesTable,
+} from '@tandem/prometheus/series';
 import { describesScrapes, isUpKey, upKeyOf } from '@tandem/remote-write';
 
+import { type AlikeRows, alikeRows } from '../output/alike-rows.ts';
 import { type EmittedTarget, type EmittedTargets, scrapeTimeMs } from '../output/emitted-targets.ts';
 import type { Sources } from '../output/sources.ts';
-import type { Listed } from './listed.ts';
-import {
-  GRACE_MS,
-  isBacklog,
-  newReachMs,
-  BEAT_MS,
-  isOfScrape,
-  patienceMs,
-  progressOf,
-  reachMs,
-  type Situation,
-} from './situation.ts';
+import type { Reach } from './reach.ts';
+import { isBacklog, isOfScrape, newReachMs, patienceMs, progressOf, reachMs, type Situation } from './situation.ts';
+import { BEAT_MS } from './waits.ts';
 
 /** A cohort as the output has left it. Times are Unix ms. */
 export interface Emitted {
@@ -36,10 +35,21 @@ export interface Emitted {
 
 /** A sample of a cohort's source, or of the replica that is becoming its source. */
 export interface Candidate {
-  readonly sent: Pick<Listed, 'replica' | 'arrivedMs' | 'receivedAtMs' | 'isUnordered'>;
+  readonly sent: {
+    readonly replica: string;
+    readonly arrivedMs: number;
+    readonly receivedAtMs: number;
+    readonly isUnordered: boolean;
+  };
   readonly row: number;
   readonly timestampMs: number;
   readonly isStale: boolean;
+}
+
+/** Some series of a target, with their kinds as of one revision of it. */
+export interface RowList {
+  readonly rows: readonly number[];
+  known?: { readonly revision: number; readonly kinds: AlikeRows };
 }
 
 export type Admission = 'emit' | 'wait' | 'drop';
@@ -59,7 +69,7 @@ export class OutputView {
     this.table = targets.table;
     this.sources = sources;
     this.situation = situation;
-    this.#liveSinceMs = situation.slowestMs - LONGEST_INTERVAL_MS - GRACE_MS;
+    this.#liveSinceMs = situation.slowestMs - LONGEST_INTERVAL_MS - QUEUES_APART_MS;
     this.#slowLiveSinceMs = situation.slowestMs - patienceMs(LONGEST_INTERVAL_MS, situation);
   }
 
@@ -149,24 +159,35 @@ export class OutputView {
     return rows.reduce((newestMs, row) => Math.max(newestMs, table.lastMs(row)), -Infinity);
   }
 
-  /** Returns the log time from which the records of all replicas count for a target. */
-  reachMs(key: number): number {
+  /** Returns one row for each kind of series in a list. It must not be called while a record is being filtered. */
+  kindsOf(key: number, list: RowList): AlikeRows {
+    // The value of an `up` matters too.
+    if (isUpKey(key)) return { rows: list.rows, counts: list.rows.map(() => 1) };
+    const { revision } = this.targets.open(key);
+    if (list.known?.revision !== revision) list.known = { revision, kinds: alikeRows(this.table, list.rows) };
+    return list.known.kinds;
+  }
+
+  /** Returns which records of all replicas count for a target. */
+  reachOf(key: number): Reach {
     const { table, situation } = this;
-    const rows = this.liveRows(key);
+    const kinds = this.targets.kindsOf(this.recent(key));
+    const rows = kinds.rows.filter(this.isLive);
+    if (rows.length === 0) return { fromMs: newReachMs(situation), oldestMs: -Infinity };
     const newestMs = rows.reduce((most, row) => Math.max(most, table.seenMs(row)), -Infinity);
-    const sharedMs = medianOf(rows.map((row) => table.intervalMs(row)));
+    const sharedMs = this.#intervalOf(kinds);
     let fromMs = Infinity;
     for (const row of rows) {
       const intervalMs = table.intervalMs(row) || sharedMs;
       const seenMs = table.seenMs(row);
-      const keptMs = table.hasEnded(row) ? (intervalMs || 0) + GRACE_MS : patienceMs(intervalMs, situation);
+      const keptMs = table.hasEnded(row) ? (intervalMs || 0) + QUEUES_APART_MS : patienceMs(intervalMs, situation);
       if (seenMs < newestMs - keptMs) continue;
       fromMs = Math.min(fromMs, reachMs(table.lastMs(row), seenMs, intervalMs, situation));
       // Only its earlier rounds show that several scrapes share an `up`, and that its pauses are no holes.
       if (describesScrapes(key) && !this.showsInterval(key, row))
-        fromMs = Math.min(fromMs, seenMs - (table.lastMs(row) - table.oldestMs(row)) - GRACE_MS);
+        fromMs = Math.min(fromMs, seenMs - (table.lastMs(row) - table.oldestMs(row)) - QUEUES_APART_MS);
     }
-    return rows.length === 0 ? newReachMs(situation) : fromMs;
+    return { fromMs, oldestMs: -Infinity };
   }
 
   /** Returns the oldest timestamp that shows the interval of some live series. */
@@ -181,22 +202,24 @@ export class OutputView {
   }
 
   /** Sums up the series of a cohort. Among those with its newest time, the first in the list names the source. */
-  describe(key: number, all: readonly number[]): Emitted {
+  describe(key: number, cohort: RowList): Emitted {
     const { table } = this;
     const isZeroPoor = this.isZeroPoor(key);
-    const intervals: number[] = [];
+    const kinds = this.kindsOf(key, cohort);
+    let paced = 0;
     let newest = -1;
     let lastMs = -Infinity;
     let seenMs = -Infinity;
     let dataMs = -Infinity;
     let unsteady = 0;
     let series = 0;
-    for (const row of all) {
+    for (const [kind, row] of kinds.rows.entries()) {
       if (!this.isLive(row)) continue;
+      const count = kinds.counts[kind] ?? 0;
       const intervalMs = table.intervalMs(row);
-      if (intervalMs > 0) intervals.push(intervalMs);
-      if (intervalMs > 0 && table.steadySteps(row) === 0) unsteady++;
-      if (!table.hasEnded(row)) series++;
+      if (intervalMs > 0) paced += count;
+      if (intervalMs > 0 && table.steadySteps(row) === 0) unsteady += count;
+      if (!table.hasEnded(row)) series += count;
       const timeMs = scrapeTimeMs(table.lastMs(row), table.seenMs(row));
       const hasData = !table.hasEnded(row) && timeMs === table.lastMs(row) && !(isZeroPoor && table.value(row) === 0);
       if (timeMs > lastMs || (timeMs === lastMs && hasData && dataMs < lastMs)) newest = row;
@@ -208,8 +231,8 @@ export class OutputView {
     const { replica: source = '', epoch = 0 } = (newest < 0 ? undefined : this.sources.get(table.source(newest))) ?? {};
     const isRunning = newest >= 0 && this.isOfScrape(lastMs, dataMs, source);
     if (isRunning) lastMs = dataMs;
-    const isSteady = 2 * unsteady <= intervals.length;
-    return { lastMs, source, epoch, seenMs, isRunning, intervalMs: medianOf(intervals), isSteady, series };
+    const isSteady = 2 * unsteady <= paced;
+    return { lastMs, source, epoch, seenMs, isRunning, intervalMs: this.#intervalOf(kinds), isSteady, series };
   }
 
   /** Decides on a sample whose timestamp is far ahead of its arrival. */
@@ -217,7 +240,7 @@ export class OutputView {
     const { table, situation } = this;
     if (sent.replica !== situation.elected) return 'drop';
     const aheadMs = timestampMs - sent.receivedAtMs;
-    const isLeap = table.lastMs(row) - table.seenMs(row) <= Math.min(GRACE_MS, aheadMs - GRACE_MS / 2);
+    const isLeap = table.lastMs(row) - table.seenMs(row) <= Math.min(FAR_AHEAD_MS, aheadMs - FAR_AHEAD_MS / 2);
     if (!isLeap || !this.isRunning(row)) return 'emit';
     // A store that took a timestamp from far ahead would refuse the correct ones, so a leap there has to last.
     if (table.seenMs(row) > sent.arrivedMs) return 'drop';
@@ -243,6 +266,14 @@ export class OutputView {
     return mayBeFilled && distanceMs > HOLE_INTERVALS * intervalMs ? 'wait' : 'emit';
   }
 
+  /** Returns the median interval of the live series among some. */
+  #intervalOf({ rows, counts }: AlikeRows): number {
+    return medianOf(
+      rows.map((row) => (this.isLive(row) ? this.table.intervalMs(row) : NaN)),
+      counts,
+    );
+  }
+
   /** Checks whether a series may still be filled or ended. */
   #isAwaited(row: number): boolean {
     const { table, situation } = this;
@@ -259,8 +290,12 @@ export class OutputView {
 /** Intervals within this factor of each other are the same, apart from jitter. */
 const SAME_INTERVAL = 1.1;
 
-/** Returns the lower median of the intervals that are known, or NaN. */
-export function medianOf(intervals: readonly number[]): number {
+/**
+ * Returns the lower median of the intervals that are known, or NaN.
+ *
+ * @param counts how often each occurs, if not once
+ */
+export function medianOf(intervals: readonly number[], counts: readonly number[] = []): number {
   let shortest = Infinity;
   let longest = 0;
   for (const intervalMs of intervals) {
@@ -268,6 +303,11 @@ export function medianOf(intervals: readonly number[]): number {
     if (intervalMs > longest) longest = intervalMs;
   }
   if (longest > 0 && longest <= SAME_INTERVAL * shortest) return shortest;
-  const known = Float64Array.from(intervals.filter((intervalMs) => intervalMs > 0)).sort();
-  return known[(known.length - 1) >> 1] ?? NaN;
+  const known = intervals.flatMap((intervalMs, at) => (intervalMs > 0 ? { intervalMs, count: counts[at] ?? 1 } : []));
+  let before = (known.reduce((sum, { count }) => sum + count, 0) - 1) >> 1;
+  for (const { intervalMs, count } of known.sort((a, b) => a.intervalMs - b.intervalMs)) {
+    if (before < count) return intervalMs;
+    before -= count;
+  }
+  return NaN;
 }

@@ -5,12 +5,17 @@ import type { Replicas } from '../election/replicas.ts';
 import type { SupplyingReplica } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { WatermarkHold } from '../output/watermark.ts';
-import { keyText } from '../replica-record.ts';
-import { SampleReader } from './sample-reader.ts';
-import { GRACE_MS, ticksBetween } from './situation.ts';
+import { keyText, type ReplicaRecord } from '../replica-record.ts';
+import { PartitionRecords } from './sent/partition-records.ts';
+import { SampleReader } from './sent/sample-reader.ts';
+import { ticksBetween } from './situation.ts';
 import { streamState } from './stored-merge.ts';
-import { observeRecord, type Stream, type StreamState } from './stream.ts';
-import { type MergeOptions, type Position, StreamMerge } from './stream-merge.ts';
+import { observeRecord, type Position, type Stream, type StreamState } from './stream.ts';
+import { type MergeOptions, StreamMerge } from './stream-merge.ts';
+import { SILENCE_MS } from './waits.ts';
+
+/** A stream that was over its budget is reported for this long. */
+const DEGRADED_MS = 900_000;
 
 interface ElectionKind {
   /** Whether another replica was elected before. */
@@ -26,13 +31,24 @@ export class PartitionMerges {
   /** The streams that an election has reached at the current record, and whether that made a seam. */
   readonly #elected = new Map<StreamMerge, boolean>();
 
-  constructor(options: Omit<MergeOptions, 'sampleReader'>, restored: Iterable<StreamState>) {
-    this.#options = { ...options, sampleReader: new SampleReader(options) };
+  constructor(options: Omit<MergeOptions, 'sampleReader' | 'records'>, restored: Iterable<StreamState>) {
+    const sampleReader = new SampleReader(options);
+    this.#options = { ...options, sampleReader, records: new PartitionRecords(options, sampleReader) };
     for (const state of restored) this.#merges.set(state.stream.id, new StreamMerge(this.#options, state));
   }
 
   get all(): readonly StreamMerge[] {
     return [...this.#merges.values()];
+  }
+
+  /** One message for each stream that has lately been over its budget. */
+  get degraded(): readonly string[] {
+    const sinceMs = this.#options.state.elections.nowMs - DEGRADED_MS;
+    const names = this.all.filter(({ open }) => open.unmergedAtMs > sinceMs).map(({ state }) => state.stream.name);
+    return names.map(
+      ({ tenant, cluster }) =>
+        `cluster "${cluster}" of tenant "${tenant}" may have gaps, because its merge was over its memory budget`,
+    );
   }
 
   get(streamId: string): StreamMerge | undefined {
@@ -50,7 +66,19 @@ export class PartitionMerges {
   }
 
   forget(streamId: string): void {
+    this.#merges.get(streamId)?.open.free();
     this.#merges.delete(streamId);
+  }
+
+  /** Lists a record that no merge gets, as one that waits for an election. It may be of use later. */
+  list(streamId: string, entry: ReplicaRecord): void {
+    this.#options.records.add(streamId, entry);
+  }
+
+  /** Follows a clock that has been set back. */
+  setBack(nowMs: number): void {
+    this.#options.records.clear();
+    for (const merge of this.#merges.values()) merge.setBack(nowMs);
   }
 
   /** Applies an election to a stream, whose targets then continue right after the current record. */
@@ -85,9 +113,9 @@ export class PartitionMerges {
    */
   beforeRecord(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     const position = this.positionOf(record, transaction);
-    if (record.timestampMs - position.nowMs <= GRACE_MS) return undefined;
+    if (record.timestampMs - position.nowMs <= SILENCE_MS) return undefined;
     const tickAt = (nowMs: number): Promise<void> | undefined => tickAll(this.all, { ...position, nowMs });
-    return Promise.resolve(tickAt(position.nowMs + GRACE_MS + 1)).then(() => tickAt(record.timestampMs));
+    return Promise.resolve(tickAt(position.nowMs + SILENCE_MS + 1)).then(() => tickAt(record.timestampMs));
   }
 
   /** Emits the waiting samples that are due after a record. `beforeMs` is the partition's clock before the record. */
@@ -98,7 +126,10 @@ export class PartitionMerges {
     const due = isTick ? this.all : [...this.#elected.keys()];
     for (const [{ state }, isSeam] of this.#elected) if (isSeam) this.#reportSeam(state, record, transaction);
     this.#elected.clear();
-    this.#options.sampleReader.evict(nowMs);
+    const { sampleReader, records } = this.#options;
+    sampleReader.evict(nowMs);
+    if (!this.all.some(({ isActive }) => isActive)) records.clear();
+    records.sweep((streamId) => this.#merges.has(streamId));
     return tickAll(due, { transaction, nowMs, offset: record.offset, until: record.offset + 1 });
   }
 

@@ -1,21 +1,9 @@
-// What the merge knows about a stream at a moment, and the waits that it allows. Times are Unix ms.
-import { HOLE_INTERVALS } from '@tandem/prometheus/series';
+// What the merge knows about a stream at a moment. Times are Unix ms.
+import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 
 import type { ReplicaLife } from '../election/replica-life.ts';
 import type { Replicas } from '../election/replicas.ts';
-
-/** The queues of one sender may be this far apart, and so may a correct clock and the log's. */
-export const GRACE_MS = 30_000;
-/** Two batch deadlines. They are enough for the rest of a scrape, and for the next request of a busy sender. */
-export const BATCHES_MS = 10_000;
-/** A queue of vmagent waits up to a minute and a tenth before it tries again, while the others send newer samples. */
-export const OVERTAKEN_MS = 70_000;
-/** The merge always knows the records of this time. It holds two scrapes of a target whose interval is five minutes. */
-export const RECENT_MS = 360_000;
-/** Prometheus sends the stale markers of a removed target this many intervals after its last scrape. */
-export const REMOVAL_INTERVALS = 2.1;
-/** Dedup assigns a timestamp to a scheduled scrape if the two are less than this far apart. */
-export const BEAT_MS = 200;
+import { BEAT_MS, DELIVERY_MS, OVERTAKEN_MS, RECENT_MS, SILENCE_MS } from './waits.ts';
 
 export interface MergeSettings {
   readonly windowMs: number;
@@ -56,7 +44,7 @@ export function situationOf(
     fastestMs = Math.max(fastestMs, reachedMs);
     if (silentMs <= windowMs) slowestMs = Math.min(slowestMs, reachedMs);
   }
-  const clockMs = fastestMs + Math.min(GRACE_MS, Math.max(0, nowMs - known.heardAtMs));
+  const clockMs = fastestMs + Math.min(SILENCE_MS, Math.max(0, nowMs - known.heardAtMs));
   slowestMs = Math.min(slowestMs, fastestMs);
   return { nowMs, elected, electedFromMs, replicas, clockMs, slowestMs, windowMs, fills, fillsUp };
 }
@@ -67,12 +55,12 @@ export function progressOf({ replicas }: Situation, name: string): Progress | un
 
 /** Returns the time after which a series that has not continued is overdue. */
 export function dueMs(seenMs: number, intervalMs: number): number {
-  return seenMs + (intervalMs || 0) + GRACE_MS;
+  return seenMs + (intervalMs || 0) + QUEUES_APART_MS;
 }
 
 /** Returns for how long after its last sample a series may still be filled or ended. */
 export function patienceMs(intervalMs: number, { windowMs }: Situation): number {
-  return (3 * intervalMs || RECENT_MS) + windowMs + 2 * GRACE_MS;
+  return (3 * intervalMs || RECENT_MS) + windowMs + 2 * QUEUES_APART_MS;
 }
 
 /** Returns how long a sample after a hole waits for a request that it may have overtaken. */
@@ -82,7 +70,7 @@ export function overtakenMs({ windowMs }: Pick<Situation, 'windowMs'>): number {
 
 /** Checks whether a sample is so old at its arrival that its request has probably waited beside others. */
 export function isBacklog(timestampMs: number, arrivedMs: number): boolean {
-  return arrivedMs - timestampMs > GRACE_MS;
+  return arrivedMs - timestampMs > DELIVERY_MS;
 }
 
 /**
@@ -104,15 +92,15 @@ export function reachMs(lastMs: number, seenMs: number, intervalMs: number, situ
   // No sample arrives before its own time. The second bound spares an hour of reading for timestamps an hour old.
   const sentMs = Math.max(Math.min(lastMs, seenMs), seenMs - windowMs);
   const heldMs = replicas.some(({ isUnordered }) => isUnordered) ? overtakenMs(situation) : 0;
-  return sentMs - (HOLE_INTERVALS * intervalMs + GRACE_MS || RECENT_MS) - heldMs;
+  return sentMs - (HOLE_INTERVALS * intervalMs + QUEUES_APART_MS || RECENT_MS) - heldMs;
 }
 
 /** Returns the log time from which the records count for a target that is new to the output. */
 export function newReachMs({ nowMs, windowMs }: Situation): number {
-  return nowMs - Math.max(RECENT_MS, windowMs + GRACE_MS);
+  return nowMs - Math.max(RECENT_MS, windowMs + QUEUES_APART_MS);
 }
 
 /** Returns the log time before which no sample arrived that still waits for a decision, apart from stale markers. */
 export function heldFromMs({ nowMs, windowMs }: Situation): number {
-  return nowMs - windowMs - 2 * GRACE_MS;
+  return nowMs - windowMs - 2 * QUEUES_APART_MS;
 }

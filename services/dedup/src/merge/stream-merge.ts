@@ -1,40 +1,39 @@
 import { clusterIdOf } from '@tandem/records';
 
-import type { OutputOptions } from '../output/deduped-output.ts';
-import type { RecordFilter } from '../output/record-filter.ts';
 import type { SupplyingReplica } from '../output/sources.ts';
-import type { Transaction } from '../output/transaction.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
-import { isElectedAway } from './absence.ts';
-import { type Decided, decideOn, NOTHING_WAITS } from './decisions.ts';
-import { dueTargets } from './due-targets.ts';
-import { ElectedGate } from './elected-gate.ts';
-import { Evidence } from './evidence.ts';
-import { type FillOptions, reportFill } from './fill-report.ts';
-import { Listed } from './listed.ts';
-import { CLOSED, phaseAfterHold, phaseAfterTick } from './merge-phase.ts';
+import { type Decided, decideOn, NOTHING_WAITS, tickSamples } from './decide/decisions.ts';
+import { dueTargets } from './decide/due-targets.ts';
+import { ElectedGate } from './decide/elected-gate.ts';
+import { readAhead } from './decide/read-ahead.ts';
+import { unsettledTargets } from './decide/unsettled-targets.ts';
+import { isElectedAway } from './evidence/absence.ts';
+import { Evidence } from './evidence/evidence.ts';
 import type { Moment } from './moment.ts';
-import { OpenTargets } from './open-targets.ts';
 import { OutputView } from './output-view.ts';
-import type { SampleReader } from './sample-reader.ts';
-import { GRACE_MS, situationOf } from './situation.ts';
-import type { StreamState } from './stream.ts';
-import { unsettledTargets } from './unsettled-targets.ts';
+import { type OpenOptions, OpenTargets } from './sent/open-targets.ts';
+import type { PartitionRecords } from './sent/partition-records.ts';
+import { situationOf } from './situation.ts';
+import type { Position, StreamState } from './stream.ts';
+import { SILENCE_MS } from './waits.ts';
+import { type FillOptions, reportFill } from './write/fill-report.ts';
+import { emitPlainly } from './write/plain-way.ts';
 
-export interface MergeOptions extends OutputOptions, FillOptions {
-  readonly filter: RecordFilter;
-  readonly sampleReader: SampleReader;
+export interface MergeOptions extends OpenOptions, FillOptions {
+  readonly records: PartitionRecords;
 }
 
-/** A position in the partition: the merge has been given the records before `until`. */
-export interface Position {
-  readonly transaction: Transaction;
-  /** The partition's clock, Unix ms. */
-  readonly nowMs: number;
-  /** The offset of the record that is being processed. */
-  readonly offset: number;
-  readonly until: number;
-}
+/**
+ * What the merge of a stream is doing.
+ *
+ * - `closed`: it has nothing to merge, or has yet to find the unsettled targets, as after a takeover or an election.
+ * - `watching`: only another record or a replica's silence makes a decision due.
+ * - `waiting`: a decision falls due as time passes, even without a record.
+ */
+type MergePhase = 'closed' | 'watching' | 'waiting';
+
+/** The series are searched this often for the history that they need. */
+const SURVEY_EVERY_MS = 30_000;
 
 const LEFT_OUT =
   'targets that only a standby has are left out, because the elected replica has removed them or may have them under other labels';
@@ -42,6 +41,7 @@ const LEFT_OUT =
 /** Merges the replicas of one stream (SPEC.md, "Merge"). A target is open only while a decision on it may be due. */
 export class StreamMerge {
   readonly state: StreamState;
+  readonly open: OpenTargets;
   /** The oldest last sample among the series that wait for a standby, Unix ms, or `Infinity`. */
   waitingFromMs = Infinity;
   /** The number of the elected replica's samples that wait, as of the last tick. */
@@ -52,7 +52,7 @@ export class StreamMerge {
   leftOut = 0;
   readonly #options: MergeOptions;
   readonly #key: string;
-  #phase = CLOSED;
+  #phase: MergePhase = 'closed';
   /** Whether a replica has been elected since the last tick, and whether its records have waited for that. */
   #election: 'none' | 'plain' | 'with-backlog' = 'none';
   #surveyedAtMs: number | undefined;
@@ -61,17 +61,14 @@ export class StreamMerge {
   constructor(options: MergeOptions, state: StreamState) {
     this.#options = options;
     this.state = state;
+    this.open = new OpenTargets(options, state.stream, options.records.of(state.stream.id));
     this.#key = keyText(state.stream.key);
     this.#arrivals = state.replicas.arrivals;
   }
 
-  get memoryBytes(): number {
-    return this.#open?.memoryBytes ?? 0;
-  }
-
-  /** Whether any records of the standbys are being decoded. */
-  get readsStandbys(): boolean {
-    return (this.#open?.all.size ?? 0) > 0;
+  /** Whether it needs the partition's recent records. */
+  get isActive(): boolean {
+    return this.#phase !== 'closed' || this.#mayFill || this.#election === 'with-backlog';
   }
 
   /** Applies an election, or with `undefined` a vacancy. */
@@ -93,7 +90,7 @@ export class StreamMerge {
     this.reset();
   }
 
-  /** Starts anew if a replica has arrived, because its earlier records were left out if it was over the limit. */
+  /** Starts anew if a replica has arrived, because no target has its earlier records if it was over the limit. */
   noteArrivals(): void {
     const { arrivals } = this.state.replicas;
     if (arrivals > this.#arrivals) this.reset();
@@ -103,9 +100,9 @@ export class StreamMerge {
   /** Counts the elected replica's samples that wait now and are stamped after a time, Unix ms. */
   countHeld(nowMs: number, afterMs: number): number {
     const { elected } = this.state;
-    if (elected === undefined || this.#open === undefined) return 0;
+    if (elected === undefined) return 0;
     const view = this.#viewAt(elected, { nowMs });
-    return [...this.#open.all.values()].reduce((sum, target) => sum + target.heldSamples(view, afterMs), 0);
+    return [...this.open.all.values()].reduce((sum, target) => sum + target.heldSamples(view, afterMs), 0);
   }
 
   /** Follows a clock that has been set back. */
@@ -115,38 +112,40 @@ export class StreamMerge {
     this.state.electedFromMs = Math.min(this.state.electedFromMs, nowMs);
     this.#surveyedAtMs = undefined;
     this.reset();
+    this.open.free();
   }
 
   /** Discards everything that depends on the elected replica, the other replicas or the settings. */
   reset(): void {
-    this.#phase = CLOSED;
+    this.#phase = 'closed';
+    this.open.closeAll();
     this.waitingFromMs = Infinity;
   }
 
   /** Processes a record of the elected replica. Returns a promise only if it has to read the log. */
   accept(entry: ReplicaRecord, position: Position): Promise<void> | undefined {
-    const { elected, replicas } = this.state;
+    const { stream, elected, replicas } = this.state;
     if (elected === undefined) return undefined;
     const { record, headers } = entry;
-    const { filter, sampleReader } = this.#options;
+    const { filter, sampleReader, records } = this.#options;
     const preparing = filter.prepare(entry) ?? this.#prepare(elected, position);
     if (preparing !== undefined) return preparing.then(() => this.accept(entry, position));
     const runs = sampleReader.runsOf(entry);
     const reachedMs = replicas.get(elected.replica)?.reachedMs;
     const seenMs = reachedMs === -Infinity ? undefined : reachedMs;
     const passage = { record, headers, transaction: position.transaction, runs, epoch: elected.epoch, seenMs };
-    const open = this.#open;
-    if (open === undefined || runs.keys.length === 0) return filter.pass(passage);
-    const sent = new Listed(entry, runs, position.nowMs);
-    open.recent.add(sent);
+    const { open } = this;
+    const sent = runs.keys.length === 0 ? undefined : records.add(stream.id, entry, runs);
+    if (sent !== undefined) sent.hasPassed = true;
+    if (sent === undefined || this.#phase === 'closed') return filter.pass(passage);
     const gate = new ElectedGate(this.#viewAt(elected, position), open, sent, elected.epoch);
     const passing = filter.pass({ ...passage, gate });
     const after = (): Promise<void> | undefined => {
-      if (open.add(sent, entry, passing === undefined ? gate.samples : undefined))
-        this.#phase = phaseAfterHold(this.#phase);
+      if (open.add(sent, entry, passing === undefined ? gate.samples : undefined)) this.#phase = 'waiting';
       if (gate.heldKeys.size === 0) return undefined;
+      sent.hasPassed = false;
       sampleReader.keep(entry);
-      return this.#hold(gate, this.#momentAt(elected, open, { ...position, until: position.offset + 1 }));
+      return this.#hold(gate, this.#momentAt(elected, { ...position, until: position.offset + 1 }));
     };
     return passing === undefined ? after() : passing.then(after);
   }
@@ -160,23 +159,19 @@ export class StreamMerge {
     const targets = [...heldKeys.keys()].flatMap((key) => open.all.get(key) ?? []);
     for (const target of targets) target.isUnsettled = true;
     const due = targets.filter(({ key }) => heldKeys.get(key) === true);
-    const decided = await decideOn(due, moment);
+    const decided = await decideOn(due, moment, tickSamples(moment));
     this.waitingFromMs = Math.min(this.waitingFromMs, decided.waitingFromMs);
     if (!targets.some(({ isUnsettled }) => isUnsettled)) return;
     state.watermark.noteHeld(this.#key, held.sampleMs, held.markerMs);
-    this.#phase = phaseAfterHold(this.#phase);
+    this.#phase = 'waiting';
   }
 
   /** Processes a record of a standby. */
-  keep(entry: ReplicaRecord, position: Position): void {
-    const { state, sampleReader } = this.#options;
+  keep(entry: ReplicaRecord): void {
+    const { state, records } = this.#options;
     state.index.touch(this.#key, entry.record.timestampMs);
-    const open = this.#open;
-    // A merge that has yet to read the recent records will find this one too.
-    if (this.state.elected === undefined || open === undefined || entry.headers.samples === 0) return;
-    const sent = new Listed(entry, sampleReader.runsOf(entry), position.nowMs);
-    open.recent.add(sent);
-    if (open.add(sent, entry)) this.#phase = phaseAfterHold(this.#phase);
+    const sent = records.add(this.state.stream.id, entry);
+    if (sent !== undefined && this.open.add(sent, entry)) this.#phase = 'waiting';
   }
 
   /** Takes the decisions that are due. Returns a promise only if there may be any. */
@@ -186,7 +181,7 @@ export class StreamMerge {
       const preparing = this.#prepare(elected, position);
       if (preparing !== undefined) return preparing.then(() => this.tick(position));
       this.#survey(elected, position);
-      if (this.#open !== undefined) return this.#decide(elected, this.#open, position);
+      if (this.#phase !== 'closed') return this.#decide(elected, position);
     }
     this.#finish(NOTHING_WAITS, position);
     return undefined;
@@ -197,16 +192,18 @@ export class StreamMerge {
     const { elected, replicas } = this.state;
     const phase = this.#phase;
     if (elected === undefined) return false;
-    if (phase.kind === 'waiting') return true;
+    if (phase === 'waiting') return true;
     if (!this.#mayFill) return false;
-    if (phase.kind === 'closed') return true;
+    if (phase === 'closed') return true;
     // A needless record would wake every reader of the log.
-    const latestMs = replicas.heardAtMs + GRACE_MS;
-    return nowMs < latestMs && isElectedAway(this.#viewAt(elected, { nowMs: latestMs }), phase.open.recent);
+    const latestMs = replicas.heardAtMs + SILENCE_MS;
+    return nowMs < latestMs && isElectedAway(this.#viewAt(elected, { nowMs: latestMs }), this.open.recent);
   }
 
-  async #decide(elected: SupplyingReplica, open: OpenTargets, position: Position): Promise<void> {
-    let moment = this.#momentAt(elected, open, position);
+  async #decide(elected: SupplyingReplica, position: Position): Promise<void> {
+    const { open } = this;
+    let moment = this.#momentAt(elected, position);
+    await readAhead(moment);
     const { keys, leftOut } = await dueTargets(moment, new Evidence(moment));
     this.#reportLeftOut(leftOut, position);
     for (const [key, { isUnsettled }] of open.all) {
@@ -217,8 +214,12 @@ export class StreamMerge {
       this.#finish(NOTHING_WAITS, position);
       return;
     }
-    moment = await this.#read(moment, keys);
-    this.#finish(await decideOn([...open.all.values()], moment), position);
+    await this.#read(moment, keys);
+    await open.takeTurns(position);
+    moment = this.#momentAt(elected, position);
+    const maxSamples = tickSamples(moment);
+    await emitPlainly(moment, maxSamples);
+    this.#finish(await decideOn([...open.all.values()], moment, maxSamples), position);
   }
 
   #finish({ isWaiting, heldSamples, waitingFromMs, held, filled }: Decided, position: Position): void {
@@ -226,14 +227,12 @@ export class StreamMerge {
     this.waitingFromMs = waitingFromMs;
     this.#options.state.watermark.setHeld(this.#key, held);
     reportFill(this.#options, this.state, filled, position);
-    this.#open?.sweep(position.nowMs);
     this.#election = 'none';
-    this.#phase = phaseAfterTick(this.#phase, { isWaiting, mayFill: this.#mayFill });
-    if (this.#phase.kind === 'closed') this.leftOut = 0;
-  }
-
-  get #open(): OpenTargets | undefined {
-    return this.#phase.open;
+    if (this.#phase !== 'closed') this.#phase = isWaiting ? 'waiting' : this.#mayFill ? 'watching' : 'closed';
+    if (this.#phase === 'closed') {
+      this.leftOut = 0;
+      this.open.free();
+    } else this.open.sweep();
   }
 
   /** A window of 0 turns the merge off. */
@@ -245,28 +244,21 @@ export class StreamMerge {
 
   /** Makes the series table cover the live series and what is open. Returns a promise only if it has to read the log. */
   #prepare(elected: SupplyingReplica, position: Position): Promise<void> | undefined {
-    const covering = this.#cover(position.nowMs);
-    if (covering !== undefined) return covering;
-    const isNeeded = this.#mayFill || this.#election === 'with-backlog';
-    return this.#phase.kind === 'closed' && isNeeded ? this.#rebuild(elected, position) : undefined;
-  }
-
-  #cover(nowMs: number): Promise<void> | undefined {
     const { state, filter } = this.#options;
-    state.index.touch(this.#key, nowMs);
-    const sinceMs = Math.min(this.state.historyMs, this.#open?.oldestMs ?? Infinity);
-    if (this.#open !== undefined) this.#open.oldestMs = Infinity;
-    return state.index.floorMs(this.#key) >= sinceMs ? filter.lookBack(this.#key, sinceMs) : undefined;
+    const { historyMs } = this.state;
+    state.index.touch(this.#key, position.nowMs);
+    if (state.index.floorMs(this.#key) >= historyMs) return filter.lookBack(this.#key, historyMs);
+    return this.#phase === 'closed' && this.isActive ? this.#rebuild(elected, position) : this.open.prepare(position);
   }
 
   async #rebuild(elected: SupplyingReplica, position: Position): Promise<void> {
-    const { sampleReader, state } = this.#options;
-    const open = new OpenTargets(this.#options, this.state.stream, sampleReader);
-    const moment = this.#momentAt(elected, open, position);
+    const { open } = this;
+    const { state } = this.#options;
+    const moment = this.#momentAt(elected, position);
     for (const target of moment.view.targets.all.values()) target.watchFromMs = -Infinity;
     this.isReading = true;
     const keys = await unsettledTargets(moment);
-    this.#phase = { kind: 'watching', open };
+    this.#phase = 'watching';
     await this.#read(moment, keys);
     this.isReading = false;
     for (const target of open.all.values()) target.isUnsettled = true;
@@ -281,30 +273,21 @@ export class StreamMerge {
   /** Gives some targets the records within their reach. Returns the moment anew, because the table may be another. */
   async #read(moment: Moment, keys: Iterable<number>): Promise<Moment> {
     const { open, view, elected, until } = moment;
-    const reaches = new Map<number, number>();
-    for (const key of keys) {
-      const fromMs = view.reachMs(key);
-      const target = open.all.get(key);
-      if (target === undefined || fromMs < target.fromMs) reaches.set(key, fromMs);
-      else target.trim(fromMs);
-    }
-    if (reaches.size === 0) return moment;
     this.isReading = true;
-    await open.open(reaches, until);
-    await this.#cover(view.situation.nowMs);
+    await open.open(keys, view, until);
     this.isReading = false;
     return { ...moment, view: this.#viewAt(elected, view.situation) };
   }
 
   /** Notes how much of `deduped` a takeover has to read. A time that is out of date only makes it read more. */
   #survey(elected: SupplyingReplica, position: Position): void {
-    const isRecent = this.#surveyedAtMs !== undefined && position.nowMs < this.#surveyedAtMs + GRACE_MS;
+    const isRecent = this.#surveyedAtMs !== undefined && position.nowMs < this.#surveyedAtMs + SURVEY_EVERY_MS;
     if (isRecent && this.state.historyMs !== Infinity) return;
     this.#surveyedAtMs = position.nowMs;
     const view = this.#viewAt(elected, position);
     // While dedup holds a series back for a missing request, the rest of a long backlog can make that series look dead.
     // The partition's next owner must still read its earlier samples, to learn its interval.
-    const heldMs = Math.max(this.state.historyMs, this.#open?.heldHistoryMs(view) ?? Infinity);
+    const heldMs = Math.max(this.state.historyMs, this.open.heldHistoryMs(view));
     const historyMs = Math.min(view.historyMs(), heldMs);
     // The first samples of a stream can still wait for the decisions of this tick.
     if (historyMs !== Infinity || this.#election === 'none') this.state.historyMs = historyMs;
@@ -317,7 +300,7 @@ export class StreamMerge {
     this.leftOut = targets;
   }
 
-  #momentAt(elected: SupplyingReplica, open: OpenTargets, position: Position): Moment {
+  #momentAt(elected: SupplyingReplica, position: Position): Moment {
     const options = this.#options;
     const { transaction, offset, until } = position;
     const view = this.#viewAt(elected, position);
@@ -327,7 +310,7 @@ export class StreamMerge {
       stream: this.state.stream,
       elected,
       view,
-      open,
+      open: this.open,
       reader: options.sampleReader,
       isElection,
       transaction,

@@ -1,15 +1,9 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { clusterIdOf, clusterKey, type SamplesHeaders } from '@tandem/records';
 
-import type { LogRecord } from '@tandem/log';
-import { clusterIdOf, clusterKey, decodeSamplesHeaders, type SamplesHeaders } from '@tandem/records';
-
-import { sourceOf } from '../context.ts';
-import { isElectable } from '../election/cluster-state.ts';
 import type { Replicas } from '../election/replicas.ts';
-import { cameBefore } from '../log-time.ts';
-import type { OutputOptions } from '../output/deduped-output.ts';
 import type { SupplyingReplica } from '../output/sources.ts';
-import type { ClusterName, ReplicaRecord } from '../replica-record.ts';
+import type { Transaction } from '../output/transaction.ts';
+import type { ClusterName } from '../replica-record.ts';
 
 /** The records under one key that follow one election. An ordinary cluster is exactly one stream. */
 export interface Stream {
@@ -66,68 +60,12 @@ export function observeRecord(state: StreamState, headers: SamplesHeaders, nowMs
   return replicas.report(replica, downTargets);
 }
 
-/** `from` is inclusive and `until` is exclusive. */
-export interface OffsetRange {
-  readonly from: number;
+/** A position in the partition: the merge has been given the records before `until`. */
+export interface Position {
+  readonly transaction: Transaction;
+  /** The partition's clock, Unix ms. */
+  readonly nowMs: number;
+  /** The offset of the record that is being processed. */
+  readonly offset: number;
   readonly until: number;
-}
-
-/** The size of one read, which limits how long other partitions wait. */
-const SLICE_BYTES = 262_144;
-
-/** Reads a stream's records with samples again, a slice at a time and without decoding their bodies. */
-export async function* readStream(
-  options: OutputOptions,
-  stream: Stream,
-  range: OffsetRange,
-): AsyncGenerator<readonly ReplicaRecord[]> {
-  for await (const records of readSlices(options, range)) yield records.flatMap((one) => entryIn(stream, one) ?? []);
-}
-
-/** Reads the records of all streams again. */
-export async function* readSlices(
-  options: OutputOptions,
-  { from, until }: OffsetRange,
-): AsyncGenerator<readonly LogRecord[]> {
-  const { reader, signal } = options;
-  if (from >= until) return;
-  for await (const { records } of reader.read({ ...sourceOf(options), maxBatchBytes: SLICE_BYTES, from, until })) {
-    yield records.filter(({ offset }) => offset >= from && offset < until);
-    await nextTurn();
-  }
-  signal.throwIfAborted();
-}
-
-/**
- * Returns the offset of the last record of `samples` that surely came before a log time, Unix ms, or one below the
- * start. The log's own look-up passes over the records that it stamped too early, so this reads back from its answer.
- */
-export async function offsetBefore(options: OutputOptions, timeMs: number): Promise<number> {
-  const { reader } = options;
-  const { topic, partition } = sourceOf(options);
-  const { start } = await reader.bounds(topic, partition);
-  let until = await reader.offsetAt(topic, partition, Math.max(0, Math.floor(timeMs)));
-  for (let step = 1; until > start; step *= 2) {
-    const from = Math.max(start, until - step);
-    let last: LogRecord | undefined;
-    for await (const records of readSlices(options, { from, until }))
-      last = records.findLast((record) => cameBefore(record, timeMs)) ?? last;
-    if (last !== undefined) return last.offset;
-    until = from;
-  }
-  return until - 1;
-}
-
-/** Returns the offset of `samples` from which its samples came at or after a log time, Unix ms. */
-export async function offsetAt(options: OutputOptions, timeMs: number): Promise<number> {
-  return (await offsetBefore(options, timeMs)) + 1;
-}
-
-/** Returns a record with its headers, if it has samples of a stream. */
-export function entryIn({ name, shard }: Stream, record: LogRecord): ReplicaRecord | undefined {
-  const decoded = decodeSamplesHeaders(record.headers);
-  if (!decoded.ok) return undefined;
-  const { headers } = decoded;
-  const isOwn = headers.pair?.cluster === name.cluster && headers.tenant === name.tenant && headers.shard === shard;
-  return isOwn && headers.samples > 0 && isElectable(headers.pair.replica) ? { record, headers } : undefined;
 }

@@ -1,10 +1,11 @@
 import { firstRecordFrom, type LogRecord } from '@tandem/log';
-import { isFarAhead } from '@tandem/prometheus/series';
+import { isFarAhead, QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { decodeSamplesHeaders, isBody } from '@tandem/records';
 
 import { sourceOf } from '../context.ts';
-import { GRACE_MS, OVERTAKEN_MS, overtakenMs, ticksBetween } from '../merge/situation.ts';
-import { offsetAt, readSlices } from '../merge/stream.ts';
+import { overtakenMs, ticksBetween } from '../merge/situation.ts';
+import { OVERTAKEN_MS } from '../merge/waits.ts';
+import { offsetAt, readSlices } from '../merge/sent/read-again.ts';
 import { BodySamples } from '../output/body-samples.ts';
 import { type OutputOptions, writeWaited } from '../output/deduped-output.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
@@ -92,7 +93,7 @@ export class UnpairedOrder {
   /** Finds the samples that were waiting at an offset, after a takeover. */
   async restore(until: number): Promise<void> {
     const { state } = this.#options;
-    const sinceMs = state.elections.nowMs - OVERTAKEN_MS - GRACE_MS;
+    const sinceMs = state.elections.nowMs - OVERTAKEN_MS - QUEUES_APART_MS;
     const keys = new Set<string>();
     let from = until;
     for await (const { record, headers } of this.#read(await offsetAt(this.#options, sinceMs), until)) {
@@ -100,7 +101,7 @@ export class UnpairedOrder {
       keys.add(keyText(record.key));
       from = Math.min(from, record.offset);
     }
-    const historyMs = sinceMs - GRACE_MS - HISTORY_MS;
+    const historyMs = sinceMs - QUEUES_APART_MS - HISTORY_MS;
     const short = [...keys].filter((key) => state.index.floorMs(key) >= historyMs);
     if (short.length > 0) await state.history.lookBack(short, historyMs, [], state.index);
     const samples = new BodySamples();
@@ -176,7 +177,7 @@ export class UnpairedOrder {
   }
 
   async *#read(from: number, until: number): AsyncGenerator<ReplicaRecord> {
-    for await (const records of readSlices(this.#options, { from, until })) {
+    for await (const records of readSlices(this.#options, { from, until, isTransient: true })) {
       yield* records.flatMap((record) => unpairedEntry(record) ?? []);
     }
   }

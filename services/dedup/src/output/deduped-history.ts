@@ -15,21 +15,23 @@ import {
   unpairedKey,
   watermarkOf,
 } from '@tandem/records';
-import type { SeriesTracker } from '@tandem/remote-write';
+import { observe, type SeriesTracker, type TargetRuns, targetRuns } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
 import { type PartitionContext, skipUnreadable, sourceOf } from '../context.ts';
 import { isTakenBack } from '../log-time.ts';
 import { keyText } from '../replica-record.ts';
-import { runsOf, walkBody } from './bodies.ts';
+import { readBody, walkBody } from './bodies.ts';
 import { BodySamples } from './body-samples.ts';
 import { EmittedTargets } from './emitted-targets.ts';
+import { PassedRecords } from './passed-records.ts';
 import { SeriesIndex } from './series-index.ts';
 import { Watermark } from './watermark.ts';
 
 /** The state rebuilt from a partition of `deduped`. */
 interface Replayed {
   readonly index: SeriesIndex;
+  readonly passed: PassedRecords;
   /** Newest sample of the whole partition, Unix ms; `-Infinity` when it is empty. */
   readonly highTimestampMs: number;
   /** The watermark resumes from the last one written, however old that is. */
@@ -74,9 +76,11 @@ export class DedupedHistory {
     const { from, end, floorMs, last } = await this.#rangeSince(sinceMs);
     const watermark = new Watermark(this.#context.settings.watermark, watermarkOf(last?.headers ?? {}) ?? -Infinity);
     const index = new SeriesIndex(floorMs);
+    const passed = new PassedRecords();
     let highTimestampMs = floorMs;
     const visit: Visitor<LogRecord> = (record, headers, key) => {
       index.touch(key, record.timestampMs);
+      passed.add(headers);
       this.#recall(record, headers, key, index, index.targets(key));
       const timestampMs = headers.span?.maxTimestampMs;
       highTimestampMs = Math.max(highTimestampMs, timestampMs ?? -Infinity, headers.highTimestampMs ?? -Infinity);
@@ -89,7 +93,7 @@ export class DedupedHistory {
       if (note.agentUntilMs === undefined) watermark.endClock(key, note.agent);
       else watermark.recall(key, note, record.timestampMs);
     });
-    return { index, highTimestampMs, watermark };
+    return { index, passed, highTimestampMs, watermark };
   }
 
   /** Rebuilds the index of some keys in one pass, so that it covers their samples from `sinceMs` on. */
@@ -165,7 +169,7 @@ export class DedupedHistory {
       if (headers !== undefined && !isTakenBack(headers, this.#logTime())) visit(record, headers, keyText(record.key));
     };
     if (from >= until) return;
-    for await (const { records } of reader.read({ ...this.#source, from, until })) {
+    for await (const { records } of reader.read({ ...this.#source, from, until, isTransient: true })) {
       for (const record of records) await inTurn(() => step(record), clock);
     }
     signal.throwIfAborted();
@@ -207,13 +211,25 @@ export class DedupedHistory {
     const assumedMs = pair === undefined ? NaN : Math.min(span?.maxTimestampMs ?? NaN, receivedAtMs);
     const seenMs = seenTimestampMs ?? assumedMs;
     const samples = this.#samples.clear();
-    this.observe(record, headers, samples);
+    const runs = this.#read(record, headers, samples);
     table.setSource(index.sources(key).idOf(epoch, pair?.replica), seenMs);
     table.recordAll(samples);
-    if (pair === undefined || epoch === undefined || samples.length === 0) return;
-    const runs = runsOf({ headers, value: record.value, replicaLabel: null }, this.#context.settings);
+    if (pair === undefined || epoch === undefined || runs === undefined) return;
     const dropped = headers.outOfOrder === true ? Array.from({ length: samples.length }, (_, at) => at) : [];
     targets.noteBody(samples, runs, { replica: pair.replica, epoch, seenMs }, receivedAtMs, dropped);
+  }
+
+  /** Lists a record's samples. Returns their targets if it is of an HA pair, for which it is inflated only once. */
+  #read({ value }: HistoryRecord, headers: DedupedHeaders, series: BodySamples): TargetRuns | undefined {
+    if (value === null || headers.samples === 0) return undefined;
+    const read = readBody({ headers, value, replicaLabel: null }, this.#context.settings, (protocol, data) => {
+      const walked = observe(protocol, data, { replicaLabel: null, series });
+      if (!walked.ok) return walked;
+      return { ok: true as const, runs: headers.pair && targetRuns(protocol, data, null) };
+    });
+    if (read.ok) return read.runs?.ok === true ? read.runs : undefined;
+    skipUnreadable(this.#context, 'deduped', headers.sourceOffset, read.problem.message);
+    return undefined;
   }
 
   /** Feeds one record's samples to a tracker. */

@@ -19,6 +19,7 @@ import type { PartitionSettings } from '../settings/partition-settings.ts';
 import { type Body, type Part, selectSamples } from './bodies.ts';
 import type { DedupedHistory } from './deduped-history.ts';
 import type { EmittedSamples } from './emitted-samples.ts';
+import type { PassedRecords } from './passed-records.ts';
 import type { SeriesIndex } from './series-index.ts';
 import { tallyKeyOf } from './tally.ts';
 import type { Transaction } from './transaction.ts';
@@ -32,6 +33,7 @@ export interface FilterState {
   readonly index: SeriesIndex;
   readonly history: DedupedHistory;
   readonly emitted: EmittedSamples;
+  readonly passed: PassedRecords;
   readonly watermark: Watermark;
   /** The newest sample written to this partition of `deduped`, Unix ms, or `-Infinity`. */
   highTimestampMs: number;

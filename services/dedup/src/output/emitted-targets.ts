@@ -1,6 +1,7 @@
 import { FAR_AHEAD_MS, isFarAhead, type SeriesTable } from '@tandem/prometheus/series';
 import { isUpKey, type TargetRuns } from '@tandem/remote-write';
 
+import { type AlikeRows, alikeRows } from './alike-rows.ts';
 import type { BodySamples } from './body-samples.ts';
 import type { SupplyingReplica } from './sources.ts';
 
@@ -23,10 +24,19 @@ export class EmittedTarget {
   /** The merge need not look for overdue series until its clock shows this, and whether it found all of them overdue. */
   watchFromMs = -Infinity;
   isSilent = false;
-  /** Only `EmittedTargets` changes this. */
+  /** This grows whenever one of its series may have changed. */
+  revision = 0;
+  /** Only `EmittedTargets` uses the kinds, and changes the row. */
+  kinds: AlikeRows | undefined;
   firstRow = -1;
 
+  revise(): void {
+    this.revision++;
+    this.kinds = undefined;
+  }
+
   note(timeMs: number, isData: boolean, { replica, seenMs }: Origin): void {
+    this.revise();
     this.seenMs = Math.max(this.seenMs, seenMs);
     if (replica !== this.source && this.source !== '') this.changedMs = this.seenMs;
     this.source = replica;
@@ -92,6 +102,7 @@ export class EmittedTargets {
     let skipped = 0;
     for (let run = 0; run < keys.length; run++) {
       const target = this.open(keys[run] ?? 0);
+      target.revise();
       let notedMs = NaN;
       for (const end = position + (counts[run] ?? 0); position < end; position++) {
         if (hasNewRows) this.link(target, this.table.find(samples.high(position), samples.low(position)));
@@ -133,6 +144,15 @@ export class EmittedTargets {
     return rows;
   }
 
+  /** Returns one row for each kind of a target's series. It must not be called while a record is being filtered. */
+  kindsOf(target: EmittedTarget | undefined): AlikeRows {
+    if (target === undefined) return { rows: [], counts: [] };
+    return (target.kinds ??= alikeRows(
+      this.table,
+      this.rowsOf(target, () => true),
+    ));
+  }
+
   someRow(target: EmittedTarget | undefined, isWanted: (row: number) => boolean): boolean {
     for (let row = target?.firstRow ?? -1; row >= 0; row = this.rowAfter(row)) if (isWanted(row)) return true;
     return false;
@@ -141,10 +161,14 @@ export class EmittedTargets {
   /** Removes the series that were last seen before a time, and the targets without any. Returns the number of series. */
   prune(beforeMs: number): number {
     const { table } = this;
+    let firstOld = 0;
+    while (firstOld < table.size && table.isSeenSince(firstOld, beforeMs)) firstOld++;
+    if (firstOld === table.size) return 0;
     const owners = new Array<EmittedTarget | undefined>(table.size);
     for (const target of this.all.values()) {
       for (let row = target.firstRow; row >= 0; row = this.rowAfter(row)) owners[row] = target;
       target.firstRow = -1;
+      target.revise();
     }
     const kept = Array.from(owners).filter((_, row) => table.isSeenSince(row, beforeMs));
     const removed = table.prune(beforeMs);

@@ -100,7 +100,7 @@ export class PartitionProcessor {
       setBack: (record, transaction) => {
         this.#reportTakenBack(record, transaction);
         state.index.setBack(record.timestampMs);
-        for (const merge of this.merges.all) merge.setBack(record.timestampMs);
+        this.merges.setBack(record.timestampMs);
         this.shards.storeAll(record.offset - 1, transaction);
       },
       stateOf: (clusterId) => {
@@ -255,7 +255,8 @@ export class PartitionProcessor {
     if (isLimit(reason)) transaction.afterCommit(() => this.#options.observer.refusedByLimit(name, reason));
     if (reason === 'standby' && decision.state?.kind === 'elected')
       checkTargets(this.#options, entry, decision.state.replica);
-    merge?.keep(entry, position);
+    if (merge === undefined) this.merges.list(clusterId, entry);
+    else merge.keep(entry);
     return undefined;
   }
 

@@ -37,7 +37,18 @@ export interface DecisionSettings extends FillChoices {
   readonly seamWindowMs: number;
 }
 
-/** The settings that are local to an instance and do not affect the output. */
+/** What the merge may take (SPEC.md, "The budget"). */
+export interface MergeLimits {
+  /** A stream's share of memory: a fixed part, and one for each of its series. */
+  readonly streamBytes: number;
+  readonly seriesBytes: number;
+  /** The reserve of all streams of a thread. */
+  readonly sharedBytes: number;
+  /** The samples that a tick may emit even if none arrive. */
+  readonly tickSamples: number;
+}
+
+/** The settings that are local to an instance. They do not affect the output while the merge is within its limits. */
 export interface WorkSettings {
   /** Consumer group on `samples`. */
   readonly group: string;
@@ -56,6 +67,7 @@ export interface WorkSettings {
   /** Largest value of a record of `deduped` or `rejects`, bytes; a larger body is split by series. */
   readonly maxRecordBytes: number;
   readonly leaseTtlMs: number;
+  readonly mergeLimits?: MergeLimits;
 }
 
 export interface DedupSettings extends DecisionSettings, WorkSettings {}

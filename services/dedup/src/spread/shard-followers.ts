@@ -2,7 +2,8 @@ import type { LogRecord } from '@tandem/log';
 import { type SamplesHeaders, shardId } from '@tandem/records';
 
 import type { PartitionMerges } from '../merge/partition-merges.ts';
-import { offsetAt, type OffsetRange, readStream, type Stream } from '../merge/stream.ts';
+import { offsetAt, type OffsetRange, readStream } from '../merge/sent/read-again.ts';
+import type { Stream } from '../merge/stream.ts';
 import type { OutputOptions } from '../output/deduped-output.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import { writeReject } from '../output/rejects.ts';
@@ -86,8 +87,11 @@ export class ShardFollowers {
     const position = merges.positionOf(record, transaction);
     if (decision.verdict !== 'drop') return merge.accept(entry, position);
     transaction.tally.dropped(tallyKeyOf(record, headers), decision.reason, headers.samples);
-    if (decision.reason === 'standby') merge.keep(entry, position);
-    else followed.waitingSinceMs ??= record.timestampMs;
+    if (decision.reason === 'standby') merge.keep(entry);
+    else {
+      merges.list(stream.id, entry);
+      followed.waitingSinceMs ??= record.timestampMs;
+    }
     return undefined;
   }
 

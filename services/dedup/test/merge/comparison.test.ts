@@ -2,11 +2,11 @@ import { describe, expect, test } from '@jest/globals';
 import { SeriesTable } from '@tandem/prometheus/series';
 import type { SamplesHeaders } from '@tandem/records';
 
-import { Comparison, type Verdict } from '../../src/merge/comparison.ts';
-import { Listed } from '../../src/merge/listed.ts';
+import { Comparison, type Verdict } from '../../src/merge/decide/comparison.ts';
+import { Listed } from '../../src/merge/sent/listed.ts';
 import { OutputView } from '../../src/merge/output-view.ts';
-import { Part } from '../../src/merge/part.ts';
-import { Piece } from '../../src/merge/piece.ts';
+import { Part } from '../../src/merge/sent/part.ts';
+import { Piece } from '../../src/merge/sent/piece.ts';
 import { BodySamples } from '../../src/output/body-samples.ts';
 import { EmittedTargets } from '../../src/output/emitted-targets.ts';
 import { Sources } from '../../src/output/sources.ts';
@@ -49,7 +49,7 @@ function viewAt(nowMs: number): OutputView {
 }
 
 function partsOf(replica: 'a' | 'b', series: readonly Copies[], lastMs: number, lagMs: number): readonly Part[] {
-  const rows = [...series.keys()];
+  const rows = Int32Array.from(series.keys());
   return [lastMs - 2 * INTERVAL_MS, lastMs - INTERVAL_MS, lastMs].map((timeMs, scrape) => {
     const body = new BodySamples(series.length);
     body.length = series.length;
@@ -57,9 +57,8 @@ function partsOf(replica: 'a' | 'b', series: readonly Copies[], lastMs: number, 
       body.doubles[2 * row + 1] = timeMs;
       body.doubles[body.valuesFrom + row] = copies[replica][scrape] ?? NaN;
     }
-    const piece = new Piece(listed(replica, timeMs + lagMs, series.length), [{ from: 0, count: series.length }]);
-    Piece.read([piece], body);
-    return new Part(piece, rows, rows);
+    const sent = listed(replica, timeMs + lagMs, series.length);
+    return new Part(new Piece({ sent, key: 0, runs: [{ from: 0, count: series.length }], bytes: 0 }, body, rows));
   });
 }
 
@@ -83,10 +82,9 @@ function verdictOf({ declared = [], untyped = [], laterMs = 8000, lagMs = 10_000
       reason: 'elected',
       scrape: { kind: 'data', timeMs, arrivedMs: timeMs + lagMs, samples: series.length, isOvertaking: false },
     },
-    rows: [...series.keys()],
     parts: [...partsOf('a', series, LAST_MS, 0), ...partsOf('b', series, timeMs, lagMs)],
   });
-  return comparison.verdict(() => series.map((_, row) => row < declared.length));
+  return comparison.verdict((_sent, position) => position < declared.length);
 }
 
 describe('the scrape to which a cohort moves', () => {

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 
-import type { Scrape } from '../../src/merge/cohorts.ts';
-import { nextScrape, type Rival, type Signs } from '../../src/merge/next-scrape.ts';
+import type { Scrape } from '../../src/merge/sent/cohorts.ts';
+import { nextScrape } from '../../src/merge/decide/next-scrape.ts';
+import type { Rival, Signs } from '../../src/merge/evidence/signs.ts';
 import type { Progress } from '../../src/merge/situation.ts';
 
 /** Times are seconds. Replica a is elected, the interval is 15 s, and the last scrape in the output is at 100 s. */

@@ -1,7 +1,7 @@
 // Sends a pair's requests to dedup one by one, and notes what a store gets and when.
 import type { LogRecord } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
-import { clusterKey, encodeSamplesHeaders, isWatermark } from '@tandem/records';
+import { clusterKey, encodeSamplesHeaders, isWatermark, type SamplesHeaders } from '@tandem/records';
 import { compress, decode, decompress, encode, formatRuns, scan, targetRuns } from '@tandem/remote-write';
 import { entryOf } from '@tandem/runtime/maps';
 
@@ -77,25 +77,34 @@ function recordOf({ at, replica, samples, isGuest }: Request, { isVmagent }: Pai
       },
     ],
   }));
-  const body = encode('v1', series);
+  return ingested(encode('v1', series), at, { cluster: 'c', replica, ...(isGuest && { isGuest }) }, isVmagent);
+}
+
+/** Returns the record that ingest writes for an uncompressed request that arrives at a time. */
+export function ingested(
+  body: Uint8Array,
+  at: number,
+  pair: NonNullable<SamplesHeaders['pair']>,
+  isVmagent = false,
+): TestRecord {
   const scanned = scan('v1', body, { clusterLabel: 'cluster', replicaLabel: '__replica__' });
   if (!scanned.ok) throw new Error(scanned.problem.message);
-  const { downTargets, upSamples, downSamples, minTimestampMs = 0, maxTimestampMs = 0 } = scanned.summary;
+  const { samples, downTargets, upSamples, downSamples, minTimestampMs = 0, maxTimestampMs = 0 } = scanned.summary;
   const timestampMs = T0 + Math.round(at * 1000);
   const headers = encodeSamplesHeaders({
     tenant: 't',
-    pair: { cluster: 'c', replica, ...(isGuest && { isGuest }) },
+    pair,
     protocol: '1.0',
-    samples: samples.length,
+    samples,
     span: { minTimestampMs, maxTimestampMs },
     receivedAtMs: timestampMs,
     downTargets,
     upSamples,
     downSamples,
     ...formatRuns(targetRuns('v1', body, '__replica__'), minTimestampMs),
-    ...(isVmagent === true && { unordered: true }),
+    ...(isVmagent && { unordered: true }),
   });
-  return { timestampMs, key: clusterKey('t', 'c'), value: compress(body), headers };
+  return { timestampMs, key: clusterKey('t', pair.cluster), value: compress(body), headers };
 }
 
 function storedOf({ value: bytes }: LogRecord, arrivedAt: number): readonly Stored[] {

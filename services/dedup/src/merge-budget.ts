@@ -1,0 +1,47 @@
+import type { MergeLimits } from './settings/settings.ts';
+
+/** A failover with scrapes every 15 s looks at about eleven samples of each series, which fit into a stream's share. */
+export const MERGE_LIMITS: MergeLimits = {
+  streamBytes: 262_144,
+  seriesBytes: 160,
+  sharedBytes: 48 * 1_048_576,
+  tickSamples: 50_000,
+};
+
+/** A stream's part of the budget. It ends with the claim on the stream's partition. */
+export interface Borrower {
+  readonly signal: AbortSignal;
+}
+
+/**
+ * The memory for the samples that the merges of one thread hold. Each stream has a share by its number of series, which
+ * no other can take. Beyond that it borrows from a common reserve, as short intervals and backlogs require.
+ */
+export class MergeBudget {
+  readonly limits: MergeLimits;
+  readonly #loans = new Map<Borrower, number>();
+
+  constructor(limits = MERGE_LIMITS) {
+    this.limits = limits;
+  }
+
+  shareBytes(series: number): number {
+    return this.limits.streamBytes + series * this.limits.seriesBytes;
+  }
+
+  /** Returns how much of the reserve the other streams leave to one. */
+  reserveBytes(borrower: Borrower): number {
+    let bytes = this.limits.sharedBytes;
+    for (const [other, loanBytes] of this.#loans) {
+      if (other.signal.aborted) this.#loans.delete(other);
+      else if (other !== borrower) bytes -= loanBytes;
+    }
+    return Math.max(0, bytes);
+  }
+
+  /** Notes how much a stream holds beyond its share. */
+  lend(borrower: Borrower, bytes: number): void {
+    if (bytes > 0) this.#loans.set(borrower, bytes);
+    else this.#loans.delete(borrower);
+  }
+}

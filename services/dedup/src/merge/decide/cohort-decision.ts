@@ -1,0 +1,350 @@
+import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { describesScrapes } from '@tandem/remote-write';
+import { inTurn } from '@tandem/runtime/time';
+
+import type { Evidence } from '../evidence/evidence.ts';
+import type { Neighbours } from '../evidence/neighbours.ts';
+import { type Moment, originOf } from '../moment.ts';
+import type { Emitted } from '../output-view.ts';
+import type { Cohort, Scrape } from '../sent/cohorts.ts';
+import type { Listed } from '../sent/listed.ts';
+import type { Piece } from '../sent/piece.ts';
+import { heldFromMs } from '../situation.ts';
+import { BATCHES_MS, RECENT_MS, REMOVAL_INTERVALS } from '../waits.ts';
+import { CohortWriter } from '../write/cohort-writer.ts';
+import type { Emission } from '../write/emission.ts';
+import { Comparison, type Verdict } from './comparison.ts';
+import { leftBehind } from './left-behind.ts';
+import { type Choice, mayHaveOvertaken, type Next, nextScrape, withShownPace } from './next-scrape.ts';
+
+/** What the decisions of one moment share. */
+export interface Session {
+  readonly moment: Moment;
+  readonly evidence: Evidence;
+  readonly emission: Emission;
+}
+
+/** How a cohort is left. */
+export interface Outcome {
+  readonly emitted: Emitted;
+  /** Whether it waits for time to pass. */
+  readonly isWaiting: boolean;
+  /** The oldest last sample among its series that wait although their scrape has passed, Unix ms. */
+  readonly waitingFromMs: number;
+}
+
+/** Applies the table to one cohort, scrape after scrape. */
+export class CohortDecision {
+  readonly #session: Session;
+  readonly #key: number;
+  readonly #cohort: Cohort;
+  readonly #neighbours: Neighbours;
+  readonly #writer: CohortWriter;
+  readonly #refused = new Map<string, number>();
+  /** The cohort as the output shows it, and with the replicas' interval where the output shows none. */
+  #known: Emitted;
+  #emitted: Emitted;
+  /**
+   * How many samples dedup has skipped because they would make a counter fall. It adds them to the ledger when it
+   * switches the cohort to the other replica.
+   */
+  #leftOut = 0;
+  /** The source's scrapes up to this time are from its time as a standby, and stay left out. */
+  #passedOverMs = -Infinity;
+
+  constructor(session: Session, key: number, cohort: Cohort, neighbours: Neighbours) {
+    const { moment, emission } = session;
+    this.#session = session;
+    this.#key = key;
+    this.#cohort = cohort;
+    this.#neighbours = neighbours;
+    this.#known = moment.view.describe(key, cohort);
+    this.#emitted = withShownPace(this.#known, cohort.copies);
+    this.#writer = new CohortWriter(moment, emission, key, cohort, this.#known);
+  }
+
+  async run(): Promise<Outcome> {
+    this.#session.emission.nextCohort();
+    if (this.#session.evidence.isAway) await this.#mendTornScrape();
+    this.#refuseWhatWasReplaced();
+    this.#refuseWhatWasLeftOut();
+    const isWaiting = await this.#takeScrapes();
+    this.#flush(isWaiting);
+    const { waitingFromMs } = this.#writer;
+    return { emitted: this.#emitted, isWaiting: isWaiting || waitingFromMs !== Infinity, waitingFromMs };
+  }
+
+  /** A replica that dies loses its queues one by one. The series that its last scrape lacks go on first. */
+  async #mendTornScrape(): Promise<void> {
+    const { view, elected } = this.#session.moment;
+    const { lastMs, intervalMs, source, isRunning, series } = this.#emitted;
+    const isOneBehind = (row: number): boolean =>
+      Math.abs(lastMs - intervalMs - view.table.lastMs(row)) < intervalMs / 2 && view.sourceOf(row) === source;
+    const isTorn = (row: number): boolean => isOneBehind(row) && view.isRunning(row);
+    if (!isRunning || source !== elected.replica || !this.#kinds.some(isTorn)) return;
+    const torn = { rows: this.#cohort.rows.filter(isTorn) };
+    this.#emitted = { ...view.describe(this.#key, torn), intervalMs, series };
+    this.#refused.set(source, Infinity);
+    const next = await this.#next();
+    const isReady = typeof next === 'object' && next.reason === 'missed' && !this.#isArriving(next);
+    if (isReady && !(await this.#differs(next))) await this.#move(next);
+    this.#refused.clear();
+    this.#describe();
+  }
+
+  /** Being elected does not let a replica add its old scrapes of a version that the one before it had replaced. */
+  #refuseWhatWasReplaced(): void {
+    const { elected, electedFromMs } = this.#session.moment.view.situation;
+    const others = [...this.#cohort.copies.keys()].filter((replica) => replica !== elected);
+    const isReplaced = (scrape: Scrape): boolean =>
+      scrape.kind === 'data' &&
+      scrape.timeMs > this.#emitted.lastMs &&
+      scrape.arrivedMs < electedFromMs &&
+      others.some((before) => this.#neighbours.wasReplaced(this.#cohort, elected, scrape, before));
+    const last = this.#cohort.copies.get(elected)?.findLast(isReplaced);
+    if (last !== undefined) this.#refuseUpTo(elected, last);
+  }
+
+  /**
+   * If the replica that was elected before had gone on without a cohort, and the standby was not allowed to fill it, the
+   * output may have another version of that time. Being elected does not change that, even if the standby has filled
+   * the one scrape before the other version began.
+   */
+  #refuseWhatWasLeftOut(): void {
+    const { moment } = this.#session;
+    const { view, open } = moment;
+    const { elected, electedFromMs, fills, nowMs } = view.situation;
+    const { source, epoch, seenMs, intervalMs } = this.#emitted;
+    const isOwn = source === elected;
+    const removedMs = seenMs + REMOVAL_INTERVALS * intervalMs;
+    if (!fills || (isOwn && !this.#wasFillStopped) || !(removedMs + QUEUES_APART_MS < electedFromMs)) return;
+    // The queues of a backlog come one by one, so they get their grace period in log time.
+    const hasGoneOn = ({ replica, newestMs, arrivedMs }: Listed): boolean =>
+      (isOwn ? replica !== elected : replica === source) &&
+      newestMs > removedMs &&
+      arrivedMs + QUEUES_APART_MS < electedFromMs;
+    if (!open.recent.since(Math.min(seenMs, nowMs - RECENT_MS)).some(hasGoneOn)) return;
+    this.#refuseBefore(elected, electedFromMs);
+    // The source has been elected and replaced since, so it still offers what its own election has left out.
+    if (!isOwn && epoch < moment.elected.epoch - 1) this.#refuseBefore(source, heldFromMs(view.situation));
+  }
+
+  /** Whether the source sent the next scrape in time, well before its election, and was not allowed to add it. */
+  get #wasFillStopped(): boolean {
+    const { view, elected } = this.#session.moment;
+    const { source, epoch, lastMs, intervalMs } = this.#emitted;
+    if (epoch === elected.epoch) return false;
+    const next = this.#cohort.copies.get(source)?.find(({ timeMs }) => timeMs > lastMs);
+    if (next?.kind !== 'data' || next.timeMs > lastMs + HOLE_INTERVALS * intervalMs) return false;
+    return next.arrivedMs + QUEUES_APART_MS < view.situation.electedFromMs;
+  }
+
+  /** Refuses the scrapes of a replica that arrived before a log time. */
+  #refuseBefore(replica: string, untilMs: number): void {
+    const last = this.#cohort.copies.get(replica)?.findLast(({ arrivedMs }) => arrivedMs < untilMs);
+    if (last !== undefined) this.#refuseUpTo(replica, last);
+  }
+
+  #refuseUpTo(replica: string, last: Scrape): void {
+    this.#refused.set(replica, last.timeMs);
+    if (replica === this.#emitted.source) this.#passedOverMs = last.timeMs;
+  }
+
+  /** Returns whether the cohort then waits for time to pass. */
+  async #takeScrapes(): Promise<boolean> {
+    const refused = this.#refused;
+    for (;;) {
+      const next = await this.#next();
+      if (next === 'orphan') this.#endOrphan();
+      if (typeof next !== 'object') return next === 'wait';
+      const { lastMs, source } = this.#emitted;
+      const isMove = next.replica !== source && lastMs !== -Infinity;
+      if (isMove && this.#isArriving(next)) return true;
+      if (!refused.has(next.replica) && (await this.#differs(next))) refused.set(next.replica, Infinity);
+      else if ((await this.#inTurn(() => (isMove ? this.#move(next) : this.#take(next)))) === 'wait') return true;
+      // A scrape of which nothing could be emitted is not offered again.
+      refused.set(next.replica, Math.max(next.scrape.timeMs, refused.get(next.replica) ?? -Infinity));
+    }
+  }
+
+  async #next(): Promise<Next> {
+    const { moment, evidence } = this.#session;
+    const { situation } = moment.view;
+    const cohort = this.#cohort;
+    const emitted = this.#emitted;
+    const isOffered = [...cohort.copies.values()].some((scrapes) => (scrapes.at(-1)?.timeMs ?? 0) > emitted.lastMs);
+    // Without an offer, only a cohort that another replica supplies can need anything.
+    if (!isOffered && (!emitted.isRunning || emitted.source === situation.elected)) return undefined;
+    const signs = await evidence.signsOf({ key: this.#key, cohort, emitted, neighbours: this.#neighbours });
+    const question = { emitted, copies: cohort.copies, situation, signs, refused: this.#refused };
+    const next = nextScrape(question);
+    if (next === 'orphan' && !this.#isOutlived) return undefined;
+    if (next === 'orphan') return moment.open.recent.awaitsOvertaken(situation) ? 'wait' : next;
+    return typeof next === 'object' && mayHaveOvertaken(question, this.#known, next) ? 'wait' : next;
+  }
+
+  /**
+   * Whether the elected replica has sent anything since the cohort's next scrape was due. Another pair can send guests
+   * under the same replica name, so those count only if the cohort consists of guests too.
+   */
+  get #isOutlived(): boolean {
+    const { open, view } = this.#session.moment;
+    const { elected, nowMs } = view.situation;
+    const heardAtMs = open.recent.inventory.heardAtMs(elected, nowMs) ?? -Infinity;
+    const { seenMs, intervalMs } = this.#emitted;
+    return heardAtMs > seenMs + intervalMs || this.#cohort.parts.every(({ piece }) => piece.sent.isGuest);
+  }
+
+  /** Yields between steps. A large backlog would otherwise block heartbeats, and cost this process its partitions. */
+  #inTurn<Result>(step: () => Result | Promise<Result>): Promise<Result> {
+    return inTurn(step, this.#session.moment.options.clock);
+  }
+
+  /** One row for each kind of the cohort's series. */
+  get #kinds(): readonly number[] {
+    return this.#session.moment.view.kindsOf(this.#key, this.#cohort).rows;
+  }
+
+  #describe(): void {
+    this.#known = this.#session.moment.view.describe(this.#key, this.#cohort);
+    this.#emitted = withShownPace(this.#known, this.#cohort.copies);
+  }
+
+  #take({ replica, scrape, reason }: Choice): 'wait' | undefined {
+    const { elected, view } = this.#session.moment;
+    const { copies } = this.#cohort;
+    const before = this.#emitted;
+    const isSource = replica === before.source;
+    let untilMs = scrape.timeMs;
+    // Nothing is preferred to the elected replica's scrapes, so all that fit are taken at once.
+    for (const later of replica === elected.replica && scrape.kind === 'data' ? (copies.get(replica) ?? []) : []) {
+      const { timeMs, kind } = later;
+      if (kind !== 'data' || timeMs <= untilMs || !(timeMs <= untilMs + HOLE_INTERVALS * before.intervalMs)) continue;
+      const known = { ...this.#known, lastMs: untilMs };
+      if (mayHaveOvertaken({ copies, situation: view.situation }, known, { replica, scrape: later })) break;
+      untilMs = timeMs;
+    }
+    const afterMs = isSource ? this.#passedOverMs : (this.#refused.get(replica) ?? -Infinity);
+    const fromMs = isSource && before.isRunning ? Math.max(before.lastMs, afterMs) + 1 : scrape.timeMs;
+    const arrivedFromMs = isSource ? this.#restFromMs() : Infinity;
+    const waits = this.#writer.take(
+      { replica, reason, fromMs, untilMs, afterMs, arrivedFromMs, isHeld: false },
+      before,
+    );
+    this.#describe();
+    return waits && this.#emitted.lastMs === before.lastMs ? 'wait' : undefined;
+  }
+
+  /** Checks whether the number of its samples alone shows that a scrape is not whole yet, which spares a comparison. */
+  #isArriving({ replica, scrape }: Choice): boolean {
+    const before = this.#cohort.copies.get(replica)?.findLast(({ timeMs }) => timeMs < scrape.timeMs);
+    const isRecent = scrape.arrivedMs > this.#session.moment.view.situation.nowMs - QUEUES_APART_MS;
+    return isRecent && before?.kind === 'data' && scrape.samples < Math.min(this.#emitted.series, before.samples);
+  }
+
+  /** Compares all that a standby and the elected replica have of the cohort, also after the chosen scrape. */
+  async #differs(first: Choice): Promise<boolean> {
+    const { view, elected } = this.#session.moment;
+    const { copies, parts } = this.#cohort;
+    const theirs = first.replica === elected.replica ? undefined : copies.get(elected.replica);
+    const newest = theirs?.findLast(({ kind }) => kind === 'data');
+    if (newest === undefined || describesScrapes(this.#key)) return false;
+    // A move compares everything up to the last scrape, and a replica that is away adds nothing to that.
+    if (this.#session.evidence.isAway && newest.timeMs <= this.#emitted.lastMs && this.#emitted.isRunning) return false;
+    const choice = { ...first, scrape: copies.get(first.replica)?.at(-1) ?? first.scrape };
+    const emitted = { ...this.#emitted, source: elected.replica, lastMs: Infinity };
+    const comparison = await this.#inTurn(() => new Comparison({ view, emitted, choice, parts }));
+    return (await this.#verdictOf(comparison)) === 'differs';
+  }
+
+  /** Moves the cohort to another replica, unless the two copies speak against that. */
+  async #move(choice: Choice): Promise<'wait' | undefined> {
+    const { moment, evidence } = this.#session;
+    const { view, elected } = moment;
+    const { copies, parts } = this.#cohort;
+    const { replica, scrape, reason } = choice;
+    const emitted = this.#emitted;
+    const comparison = new Comparison({ view, emitted, choice, parts });
+    const last = copies.get(emitted.source)?.find(({ timeMs }) => timeMs === emitted.lastMs);
+    const recentMs = view.situation.nowMs - QUEUES_APART_MS;
+    const isSourceAway = emitted.source === elected.replica && evidence.isAway;
+    if (!isSourceAway && (last?.arrivedMs ?? 0) > recentMs && !comparison.isLastWhole) return 'wait';
+    if (scrape.arrivedMs > recentMs && !comparison.isChosenWhole) return 'wait';
+    const verdict = await this.#verdictOf(comparison);
+    if (verdict === 'differs' && replica !== elected.replica) this.#refused.set(replica, Infinity);
+    if (verdict === 'behind') this.#leftOut += scrape.samples;
+    if (verdict === 'behind' || this.#refused.get(replica) === Infinity) return undefined;
+    const { lacking } = comparison;
+    const { timeMs } = scrape;
+    const afterMs = this.#refused.get(replica) ?? -Infinity;
+    const only = { fromMs: timeMs, untilMs: timeMs, afterMs };
+    this.#writer.take({ ...only, replica, reason, arrivedFromMs: Infinity, isHeld: false }, emitted);
+    this.#describe();
+    if (this.#emitted.source !== replica && scrape.kind !== 'end') return undefined;
+    this.#writer.end(lacking, timeMs, originOf(moment, { replica, arrivedMs: scrape.arrivedMs }), 'lacking');
+    this.#describe();
+    this.#countMove(choice, emitted);
+    return undefined;
+  }
+
+  /** Emits the rest of scrapes that are partly in the output, such as what a slower remote-write queue sent later. */
+  #flush(isHeld: boolean): void {
+    const { view } = this.#session.moment;
+    const emitted = this.#emitted;
+    const { lastMs, source: replica } = emitted;
+    if (!this.#cohort.copies.has(replica)) return;
+    const rest = { fromMs: lastMs, untilMs: lastMs, afterMs: -Infinity, arrivedFromMs: this.#restFromMs() };
+    this.#writer.take({ ...rest, replica, reason: 'stays', isHeld }, emitted);
+    for (const [timeMs, series] of leftBehind(this.#key, this.#cohort, emitted, view))
+      this.#writer.end(
+        series,
+        timeMs,
+        originOf(this.#session.moment, { replica, arrivedMs: emitted.seenMs }),
+        'lacking',
+      );
+  }
+
+  /** Returns the log time from which the source's samples may be the rest of scrapes that are in the output. */
+  #restFromMs(): number {
+    const { situation, table } = this.#session.moment.view;
+    const { source, lastMs, intervalMs } = this.#emitted;
+    const arrivedMs = this.#cohort.copies.get(source)?.find(({ timeMs }) => timeMs === lastMs)?.arrivedMs ?? Infinity;
+    const fromMs = arrivedMs - (intervalMs || 0) / 2;
+    if (source !== situation.elected) return fromMs;
+    const hasMoved = this.#kinds.some((row) => table.sourceChangedMs(row) !== -Infinity);
+    // At a short interval, the first samples of a series can have waited while the others went on.
+    return Math.max(hasMoved ? fromMs : Math.min(fromMs, arrivedMs - BATCHES_MS), situation.electedFromMs);
+  }
+
+  #endOrphan(): void {
+    const { view, elected } = this.#session.moment;
+    const { lastMs, seenMs, intervalMs } = this.#emitted;
+    const series = new Map<number, Piece>();
+    for (const part of this.#cohort.parts) {
+      for (const row of part.rows())
+        if (view.isRunning(row) && view.table.lastMs(row) >= lastMs - QUEUES_APART_MS) series.set(row, part.piece);
+    }
+    this.#writer.end(series, Math.round(lastMs + intervalMs), { ...elected, seenMs: seenMs + intervalMs }, 'orphan');
+    this.#describe();
+  }
+
+  async #verdictOf(comparison: Comparison): Promise<Verdict> {
+    return comparison.verdict(await this.#session.moment.reader.countersOf(comparison.records));
+  }
+
+  #countMove({ replica, reason, scrape }: Choice, from: Emitted): void {
+    const { transaction, options, stream, elected } = this.#session.moment;
+    const { tenant, cluster } = stream.name;
+    const seam = from.epoch === elected.epoch ? undefined : elected.epoch;
+    const key = { tenant, pair: { cluster, replica }, timestampMs: scrape.arrivedMs, epoch: seam };
+    const widestSeamMs = from.isRunning && scrape.kind === 'data' ? scrape.timeMs - from.lastMs : 0;
+    transaction.tally.count(key, { widestSeamMs, held: this.#leftOut });
+    this.#leftOut = 0;
+    const passed = this.#cohort.copies.get(from.source)?.find(({ timeMs }) => timeMs > from.lastMs);
+    const suppressed = passed?.kind === 'end' && scrape.kind !== 'end' ? passed.samples : 0;
+    transaction.afterCommit(() => {
+      options.metrics.moves.inc({ reason });
+      if (suppressed > 0) options.metrics.fillMarkers.inc({ verdict: 'suppressed' }, suppressed);
+    });
+  }
+}

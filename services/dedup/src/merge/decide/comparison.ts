@@ -1,0 +1,255 @@
+// Compares two replicas' copies of a cohort before it moves from one to the other (SPEC.md, "Moves").
+import { CLOCKS_APART_MS, HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
+
+import type { Emitted, OutputView } from '../output-view.ts';
+import { forEachSeries } from '../sent/by-series.ts';
+import type { Listed } from '../sent/listed.ts';
+import type { Part } from '../sent/part.ts';
+import type { Piece } from '../sent/piece.ts';
+import type { CounterFlags } from '../sent/sample-reader.ts';
+import type { Choice } from './next-scrape.ts';
+import { isBehind, isFarBelow, Values } from './values.ts';
+
+/** A request may take this long even where its timestamps do not show it. */
+const LATENCY_MS = 5000;
+/** The replicas count different things if this share of their counters are further apart than clocks explain. */
+const APART_SHARE = 0.1;
+/** A series of unknown type counts as a counter if it never falls, and rises this often in each copy. */
+const RISES = 2;
+
+export type Verdict = 'same' | 'behind' | 'differs';
+
+export interface Move {
+  readonly view: OutputView;
+  readonly emitted: Emitted;
+  readonly choice: Choice;
+  readonly parts: readonly Part[];
+}
+
+/** What the two replicas have of one series. */
+class Trace {
+  /** The source's values up to the last scrape, and the new replica's up to the chosen one. */
+  readonly old = new Values();
+  readonly fresh = new Values();
+  /** Whether the new replica has the series at the chosen scrape, and whether it has sent it from there on. */
+  isHad = false;
+  isContinued = false;
+  /** Whether it has sent any sample of it, and the time of its last stale marker. */
+  isSent = false;
+  endedMs = NaN;
+  /** The new replica's newest sample up to the chosen scrape. */
+  piece: Piece | undefined;
+  position = 0;
+  /** A piece that has its labels. */
+  labels: Piece | undefined;
+
+  clear(): void {
+    this.old.clear();
+    this.fresh.clear();
+    this.isHad = this.isContinued = this.isSent = false;
+    this.endedMs = NaN;
+    this.piece = this.labels = undefined;
+  }
+}
+
+/** What a series that has changed says about the move, if it turns out to be a counter. */
+interface Witness {
+  /** The sample that tells whether it is declared one. */
+  readonly sent: Listed;
+  readonly position: number;
+  readonly looksLikeCounter: boolean;
+  /** How its copies stand, if either has risen. One that `crosses` the other was higher at an earlier time. */
+  readonly distance: 'near' | 'crosses' | 'far' | undefined;
+  readonly hasMoved: boolean;
+  readonly isBehind: boolean;
+}
+
+/** Reads both copies of a cohort, one series after the other, and keeps only what each says about the move. */
+export class Comparison {
+  /** Whether the source's last scrape has every series, apart from those that only the new replica has: for long, or since then. */
+  isLastWhole = true;
+  /** Whether the new replica continues or ends every series, apart from those that it has long been without. */
+  isChosenWhole = true;
+  /** The series of the last scrape that the new replica lacks, each with a piece that has its labels. */
+  readonly lacking: (readonly [row: number, labels: Piece])[] = [];
+  readonly #move: Move;
+  readonly #trace = new Trace();
+  readonly #witnesses: Witness[] = [];
+  /** Which copy each part belongs to. */
+  readonly #copies: readonly ('old' | 'fresh' | undefined)[];
+  /** The clocks are no further apart than their timestamps are from the arrivals. */
+  readonly #skewMs: number;
+  /** The time of the source's last scrape with data, and those of all the new replica's. */
+  readonly #dataMs: number = -Infinity;
+  readonly #answeredMs = new Set<number>();
+  /** Whether the new replica sent the cohort so long ago that all its queues have come. */
+  readonly #hasEarlier: boolean;
+  /** Whether a copy has long had a rising series that the other lacks. */
+  readonly #hasOwnSeries = { old: false, fresh: false };
+
+  constructor(move: Move) {
+    this.#move = move;
+    const { view, parts, emitted, choice } = move;
+    this.#copies = parts.map(({ piece: { sent } }) =>
+      sent.replica === emitted.source ? 'old' : sent.replica === choice.replica ? 'fresh' : undefined,
+    );
+    const lagsMs = { old: 0, fresh: 0 };
+    for (const [index, part] of parts.entries()) {
+      const copy = this.#copies[index];
+      for (const { timeMs, isStale } of part.stretches()) {
+        if (copy !== undefined) lagsMs[copy] = Math.max(lagsMs[copy], Math.abs(part.piece.sent.receivedAtMs - timeMs));
+        if (copy === 'old' && timeMs <= emitted.lastMs && !isStale) this.#dataMs = Math.max(this.#dataMs, timeMs);
+        if (copy === 'fresh' && !isStale) this.#answeredMs.add(timeMs);
+      }
+    }
+    this.#skewMs = lagsMs.old + lagsMs.fresh + LATENCY_MS;
+    const earlyMs = view.situation.nowMs - QUEUES_APART_MS;
+    this.#hasEarlier = parts.some(
+      ({ piece: { sent } }) => sent.replica === choice.replica && sent.arrivedMs <= earlyMs,
+    );
+    forEachSeries(parts, { sample: (part, piece, at) => this.#read(part, piece, at), end: (row) => this.#judge(row) });
+  }
+
+  /** The records that have to tell which series are counters. There are none if no series speaks against the move. */
+  get records(): readonly Listed[] {
+    const isAgainst = (one: Witness): boolean => one.isBehind || one.distance === 'far' || one.distance === 'crosses';
+    if (!this.#witnesses.some(isAgainst)) return [];
+    return [...new Set(this.#witnesses.map(({ sent }) => sent))].sort((a, b) => a.offset - b.offset);
+  }
+
+  /**
+   * Judges the move by the cohort's counters. The chosen scrape is `behind` if it was taken before the last one,
+   * whatever its timestamp says. The cohort `differs` if each replica scrapes another thing under the same labels.
+   */
+  verdict(isCounter: CounterFlags): Verdict {
+    const { view, emitted, choice } = this.#move;
+    // The elected replica gets the cohort in any case, so a near counter of its own is better waited for.
+    const isFill = choice.replica !== view.situation.elected;
+    const count = { compared: 0, apart: 0 };
+    const declared = { moved: 0, behind: 0 };
+    const guessed = { moved: 0, behind: 0 };
+    for (const witness of this.#witnesses) {
+      const { sent, position, looksLikeCounter, distance } = witness;
+      const isDeclared = isCounter(sent, position);
+      if (!looksLikeCounter && !isDeclared) continue;
+      if (distance !== undefined) count.compared++;
+      if (distance === 'far' || (distance === 'crosses' && isFill && isDeclared)) count.apart++;
+      const votes = isDeclared ? declared : guessed;
+      if (witness.hasMoved) votes.moved++;
+      if (witness.isBehind) votes.behind++;
+    }
+    // Prometheus 2 and 3 spell one bucket differently. A range across a move would have both, and give wrong quantiles.
+    const isSpelledOtherwise = this.#hasOwnSeries.old && this.#hasOwnSeries.fresh;
+    if (count.apart > APART_SHARE * count.compared || (isFill && isSpelledOtherwise)) return 'differs';
+    // A scrape that is later than the clocks can be apart was not taken earlier, whatever its values say.
+    const apartMs = Math.min(CLOCKS_APART_MS, this.#skewMs);
+    const isNear = choice.scrape.kind !== 'end' && choice.scrape.timeMs - emitted.lastMs <= apartMs;
+    // A gauge can rise twice by chance, so guessed counters count only where no declared one has changed.
+    const { moved, behind } = declared.moved > 0 ? declared : guessed;
+    return isNear && behind > moved / 2 ? 'behind' : 'same';
+  }
+
+  /** Adds a sample of the part at an index to the trace of its series. */
+  #read(part: number, piece: Piece, at: number): void {
+    const { emitted, choice } = this.#move;
+    const trace = this.#trace;
+    const copy = this.#copies[part];
+    const chosenMs = choice.scrape.timeMs;
+    const timeMs = piece.timeMs(at);
+    const isReal = !piece.isStale(at);
+    trace.labels = piece;
+    trace.isSent ||= copy === 'fresh';
+    if (timeMs !== piece.timestampMs(at)) {
+      trace.isHad ||= copy === 'fresh';
+      return;
+    }
+    if (copy === 'old' && isReal) trace.old.add(timeMs, piece.value(at), emitted.lastMs, chosenMs - this.#skewMs);
+    if (copy !== 'fresh') return;
+    const { fresh } = trace;
+    const holeMs = HOLE_INTERVALS * emitted.intervalMs;
+    if (!isReal) trace.endedMs = timeMs;
+    trace.isContinued ||= timeMs >= chosenMs && !(piece.sent.isUnordered && timeMs > chosenMs + emitted.intervalMs / 2);
+    // A series that is about to begin on the new replica is not lacking.
+    if (timeMs > chosenMs) trace.isHad ||= isReal && timeMs < chosenMs + emitted.intervalMs / 2;
+    else if (timeMs > fresh.untilMs || timeMs === chosenMs) trace.isHad = isReal && !(chosenMs - timeMs > holeMs);
+    // A series that the chosen scrape lacks is judged by its next sample, which would follow unchecked.
+    const limitMs = chosenMs + (fresh.untilMs > emitted.lastMs ? 0 : holeMs || 0);
+    if (isReal) fresh.add(timeMs, piece.value(at), limitMs, this.#dataMs - this.#skewMs);
+    if (timeMs !== fresh.untilMs) return;
+    trace.piece = piece;
+    trace.position = piece.position(at);
+  }
+
+  /** Notes what the trace of a series shows, and clears it for the next. */
+  #judge(row: number): void {
+    const { view, emitted } = this.#move;
+    const trace = this.#trace;
+    const { old, fresh, labels, isHad } = trace;
+    const lastMs = view.table.lastMs(row);
+    const isInOutput = view.isRunning(row) || (!emitted.isRunning && lastMs === emitted.lastMs);
+    const isOnlyTheirs =
+      old.untilMs === -Infinity &&
+      (fresh.fromMs > emitted.lastMs || fresh.fromMs < emitted.lastMs - emitted.intervalMs);
+    if (isInOutput || (emitted.isRunning && isHad && !isOnlyTheirs)) {
+      this.isLastWhole &&= lastMs >= emitted.lastMs - (emitted.intervalMs || 0) / 2;
+    }
+    if (isInOutput) this.isChosenWhole &&= trace.isContinued || this.#isAbsentForGood;
+    if (isInOutput && !isHad && labels !== undefined && this.#isOfLastScrape(row)) this.lacking.push([row, labels]);
+    this.#hasOwnSeries.old ||= risesAlone(old, fresh);
+    this.#hasOwnSeries.fresh ||= risesAlone(fresh, old);
+    this.#addWitness();
+    trace.clear();
+  }
+
+  /** Whether the new replica has ended the series in a scrape with data, or has long been without it. */
+  get #isAbsentForGood(): boolean {
+    const { view, emitted, choice } = this.#move;
+    const { old, isHad, isSent, endedMs } = this.#trace;
+    if (!isSent) return this.#hasEarlier && old.fromMs < emitted.lastMs - emitted.intervalMs / 2;
+    // The markers of a failed scrape say nothing about the next one.
+    return !isHad && [...this.#answeredMs].some((timeMs) => view.isOfScrape(endedMs, timeMs, choice.replica));
+  }
+
+  #isOfLastScrape(row: number): boolean {
+    const { view, emitted } = this.#move;
+    const holeMs = HOLE_INTERVALS * emitted.intervalMs;
+    const behindMs = emitted.lastMs - view.table.lastMs(row);
+    // A series may be behind because a dying source has lost a queue, so only the new replica can show that it pauses.
+    const pauses = behindMs > holeMs && this.#trace.fresh.untilMs !== -Infinity;
+    return behindMs === 0 || !(pauses || view.table.intervalMs(row) > holeMs);
+  }
+
+  #addWitness(): void {
+    const { old, fresh, piece, position } = this.#trace;
+    if (piece === undefined || old.untilMs === -Infinity || old.isGauge || fresh.isGauge) return;
+    const onlyRises = !old.hasFallen && !fresh.hasFallen;
+    const distance = old.pace + fresh.pace > 0 ? this.#distance(onlyRises) : undefined;
+    const hasMoved = fresh.untilMs > old.untilMs && fresh.last !== old.last;
+    if (distance === undefined && !hasMoved) return;
+    const looksLikeCounter = onlyRises && old.rises >= RISES && fresh.rises >= RISES;
+    this.#witnesses.push({
+      sent: piece.sent,
+      position,
+      looksLikeCounter,
+      distance,
+      hasMoved,
+      isBehind: hasMoved && isBehind(old, fresh),
+    });
+  }
+
+  #distance(onlyRises: boolean): Witness['distance'] {
+    const { old, fresh } = this.#trace;
+    if (isFarBelow(old, fresh) || isFarBelow(fresh, old)) return 'far';
+    return onlyRises && (this.#isAhead(old, fresh) || this.#isAhead(fresh, old)) ? 'crosses' : 'near';
+  }
+
+  /** One counter cannot have been higher at an earlier time, unless it was reset where neither replica looked. */
+  #isAhead(high: Values, low: Values): boolean {
+    const overlaps = low.fromMs + this.#skewMs <= high.untilMs;
+    return overlaps && high.earlierMs + this.#skewMs <= low.untilMs && high.earlier > low.last;
+  }
+}
+
+function risesAlone(own: Values, other: Values): boolean {
+  return other.untilMs === -Infinity && own.rises >= RISES && !own.hasFallen;
+}

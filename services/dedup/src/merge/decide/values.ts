@@ -1,0 +1,103 @@
+// Tells how two replicas' copies of a counter stand to each other. It is pure.
+import { CLOCKS_APART_MS } from '@tandem/prometheus/series';
+
+/** A series is a gauge, whatever its name, if it falls this often in a row. */
+const FALLS = 2;
+
+/** One replica's recent values of one series. */
+export class Values {
+  fromMs = Infinity;
+  untilMs = -Infinity;
+  last = NaN;
+  least = Infinity;
+  most = -Infinity;
+  rises = 0;
+  isGauge = false;
+  #falls = 0;
+  #gain = 0;
+  #gainMs = 0;
+  #newest = NaN;
+  #newestMs = -Infinity;
+  /** The value before its last fall, the time of that value, and the time of the fall. */
+  fellFrom = NaN;
+  fellFromMs = NaN;
+  fellAtMs = NaN;
+  /** Its newest value that was surely read before the other replica's last one, and the time of that. */
+  earlier = NaN;
+  earlierMs = NaN;
+
+  /** Makes it ready for another series. A new object for each would cost more than the comparison itself. */
+  clear(): void {
+    this.fromMs = this.least = Infinity;
+    this.untilMs = this.most = this.#newestMs = -Infinity;
+    this.rises = this.#falls = this.#gain = this.#gainMs = 0;
+    this.last = this.#newest = this.earlier = this.earlierMs = NaN;
+    this.fellFrom = this.fellFromMs = this.fellAtMs = NaN;
+    this.isGauge = false;
+  }
+
+  /** A value after `limitMs` only tells the pace. */
+  add(timeMs: number, value: number, limitMs: number, earlierMs: number): void {
+    if (timeMs <= this.#newestMs) return;
+    if (value >= this.#newest) {
+      this.#gain += value - this.#newest;
+      this.#gainMs += timeMs - this.#newestMs;
+    }
+    this.#newest = value;
+    this.#newestMs = timeMs;
+    if (timeMs > limitMs) return;
+    if (timeMs <= earlierMs) {
+      this.earlier = value;
+      this.earlierMs = timeMs;
+    }
+    if (value > this.last) this.rises++;
+    this.#falls = value < this.last ? this.#falls + 1 : 0;
+    this.isGauge ||= this.#falls >= FALLS;
+    if (value < this.last) {
+      this.fellFrom = this.last;
+      this.fellFromMs = this.untilMs;
+      this.fellAtMs = timeMs;
+    }
+    this.fromMs = Math.min(this.fromMs, timeMs);
+    this.untilMs = timeMs;
+    this.last = value;
+    this.least = Math.min(this.least, value);
+    this.most = Math.max(this.most, value);
+  }
+
+  get hasFallen(): boolean {
+    return !Number.isNaN(this.fellFrom);
+  }
+
+  /** Per millisecond. */
+  get pace(): number {
+    return this.#gain / this.#gainMs || 0;
+  }
+}
+
+/** Checks whether one copy of a counter is further below the other than their times, or a reset between them, explain. */
+export function isFarBelow(low: Values, high: Values): boolean {
+  const betweenMs = Math.max(0, low.fromMs - high.untilMs, high.fromMs - low.untilMs);
+  const slack = (CLOCKS_APART_MS + betweenMs) * Math.max(low.pace, high.pace);
+  const mayBeReset = low.fromMs > high.untilMs && low.least <= slack;
+  return !mayBeReset && high.least > low.most + slack;
+}
+
+/** A counter is behind if it would fall without a reset, or would go back to before a reset that the source has shown. */
+export function isBehind(old: Values, fresh: Values): boolean {
+  const pace = Math.max(old.pace, fresh.pace);
+  const explained = pace * (fresh.untilMs - old.untilMs + CLOCKS_APART_MS);
+  if (fresh.last >= old.last) {
+    const hasSeenIt = fresh.fellAtMs > old.fellAtMs - CLOCKS_APART_MS;
+    return old.hasFallen && !hasSeenIt && fresh.last > Math.max(old.last + explained, old.fellFrom / 2);
+  }
+  // The source has shown the new replica's reset if it fell at about that time, or is nearer to the values after it.
+  const fromAfter = old.last - fresh.last + pace * (fresh.untilMs - old.untilMs);
+  const fromBefore = Math.abs(fresh.fellFrom - old.last + pace * (old.untilMs - fresh.fellAtMs));
+  // A replica that was away when the source fell shows that reset only once it is back.
+  const wasAway = fresh.fellFromMs < old.fellAtMs && old.last - fresh.last <= explained;
+  const isShown = old.hasFallen
+    ? wasAway || fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS
+    : fromAfter < fromBefore || fresh.fellFrom > old.last + explained;
+  return !fresh.hasFallen || isShown;
+}

@@ -1,0 +1,120 @@
+import type { OutputView } from '../output-view.ts';
+import { isWithin, type Reach } from '../reach.ts';
+import { heldFromMs, progressOf } from '../situation.ts';
+import { type Cohort, cohortsOf } from './cohorts.ts';
+import { Part } from './part.ts';
+import type { Piece } from './piece.ts';
+
+/**
+ * How the budget leaves an open target.
+ *
+ * - `loaded`: its samples are in memory, and the table is applied to it.
+ * - `queued`: its samples stay in the log until its turn. It has waited since a log time, Unix ms.
+ * - `plain`: it gets no turn. The elected replica's samples are being emitted, and have been up to an offset.
+ */
+export type Standing =
+  | { readonly kind: 'loaded' }
+  | { readonly kind: 'queued'; readonly sinceMs: number }
+  | { readonly kind: 'plain'; readonly until: number };
+
+/** A target on which a decision may be due, with what all replicas have sent of it. */
+export class OpenTarget {
+  readonly key: number;
+  /** While it is loaded, it has the pieces of all records within this. */
+  reach: Reach;
+  standing: Standing;
+  /** Whether it has to be decided at the next tick, whatever the standbys send. */
+  isUnsettled = false;
+  /** The memory of its pieces. */
+  bytes = 0;
+  /** One for each piece, in the order of the log. */
+  #parts: Part[] = [];
+  /** The cohorts of the pieces of some replicas. */
+  #grouped: { readonly replicas: string; readonly cohorts: readonly Cohort[] } | undefined;
+
+  constructor(key: number, reach: Reach, nowMs: number) {
+    this.key = key;
+    this.reach = reach;
+    this.standing = { kind: 'queued', sinceMs: nowMs };
+  }
+
+  get isLoaded(): boolean {
+    return this.standing.kind === 'loaded';
+  }
+
+  /** In the order of the log. */
+  get pieces(): readonly Piece[] {
+    return this.#parts.map(({ piece }) => piece);
+  }
+
+  add(piece: Piece): void {
+    this.#parts.push(new Part(piece));
+    this.bytes += piece.bytes;
+    this.#grouped = undefined;
+  }
+
+  /** Forgets what is beyond a narrower reach. No decision then depends on how long the target has been open. */
+  trim(reach: Reach): void {
+    this.reach = reach;
+    const isKept = ({ piece }: Part): boolean => isWithin(reach, piece.sent);
+    if (!this.#parts.every(isKept)) this.#keep(this.#parts.filter(isKept));
+  }
+
+  /** Puts it at the end of the queue, and returns the pieces that it had. */
+  unload(nowMs: number): readonly Piece[] {
+    const { pieces } = this;
+    this.standing = { kind: 'queued', sinceMs: nowMs };
+    this.#keep([]);
+    return pieces;
+  }
+
+  /** Groups the samples of the replicas that may be used. */
+  cohorts(view: OutputView): readonly Cohort[] {
+    const { situation } = view;
+    const replicas = JSON.stringify(situation.replicas.map(({ replica }) => replica));
+    if (this.#grouped?.replicas !== replicas) {
+      const usable = this.#parts.filter(({ piece }) => progressOf(situation, piece.sent.replica) !== undefined);
+      this.#grouped = { replicas, cohorts: cohortsOf(usable, view.isZeroPoor(this.key)) };
+    }
+    return this.#grouped.cohorts;
+  }
+
+  /** Returns the rows for which the elected replica has recently sent a sample that is newer than their output. */
+  heldRows(view: OutputView): ReadonlySet<number> {
+    const held = new Set<number>();
+    this.#countHeld(view, -Infinity, held);
+    return held;
+  }
+
+  /** Counts the samples of those rows, or only those that are stamped after a time (Unix ms). */
+  heldSamples(view: OutputView, afterMs = -Infinity): number {
+    return this.#countHeld(view, afterMs, undefined);
+  }
+
+  #countHeld(view: OutputView, afterMs: number, rows: Set<number> | undefined): number {
+    const { table, situation } = view;
+    const fromMs = Math.max(heldFromMs(situation), situation.electedFromMs);
+    let replacedMs: number | undefined;
+    let samples = 0;
+    for (const part of this.#parts) {
+      const { piece } = part;
+      if (piece.sent.replica !== situation.elected || piece.sent.arrivedMs < fromMs) continue;
+      for (let at = part.firstNew(table); at < piece.length; at++) {
+        const row = piece.row(at);
+        const timestampMs = piece.timestampMs(at);
+        if (timestampMs <= table.lastMs(row) || timestampMs <= afterMs) continue;
+        // No series starts with a sample from before a move, so such a one is not waiting.
+        if (!view.isRunning(row) && timestampMs < (replacedMs ??= view.replacedMs(this.key))) continue;
+        rows?.add(row);
+        samples++;
+      }
+    }
+    return samples;
+  }
+
+  #keep(parts: Part[]): void {
+    this.#parts = parts;
+    this.bytes = parts.reduce((sum, { piece }) => sum + piece.bytes, 0);
+    this.#grouped = undefined;
+  }
+}

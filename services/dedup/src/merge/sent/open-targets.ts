@@ -1,0 +1,257 @@
+import type { Borrower } from '../../merge-budget.ts';
+import type { BodySamples } from '../../output/body-samples.ts';
+import type { OutputOptions } from '../../output/deduped-output.ts';
+import type { RecordFilter } from '../../output/record-filter.ts';
+import { keyText, type ReplicaRecord } from '../../replica-record.ts';
+import type { OutputView } from '../output-view.ts';
+import { isWithin, widestOf } from '../reach.ts';
+import type { Position, Stream } from '../stream.ts';
+import type { Listed } from './listed.ts';
+import { OpenTarget, type Standing } from './open-target.ts';
+import { type Place, placesIn } from './piece.ts';
+import { PieceReader } from './piece-reader.ts';
+import type { RecentRecords } from './recent-records.ts';
+import type { SampleReader } from './sample-reader.ts';
+
+/** A turn reads the log again, so the targets that are loaded keep their place for this long while others wait. */
+const TURN_MS = 10_000;
+/** A target that has waited this long gets no turn any more. It is less than the watermark's usual delay. */
+const LONGEST_QUEUE_MS = 60_000;
+/** Up to this many keys are found faster by comparing than in a map. */
+const FEW_TARGETS = 16;
+
+export interface OpenOptions extends OutputOptions {
+  readonly filter: RecordFilter;
+  readonly sampleReader: SampleReader;
+}
+
+/** Gives the open targets of a stream their pieces of its recent records, within its budget (SPEC.md, "The budget"). */
+export class OpenTargets {
+  readonly all = new Map<number, OpenTarget>();
+  readonly recent: RecentRecords;
+  readonly pieces: PieceReader;
+  /** The log time at which samples were last emitted the plain way, Unix ms. */
+  unmergedAtMs = -Infinity;
+  readonly #options: OpenOptions;
+  readonly #key: string;
+  readonly #borrower: Borrower;
+  /** The numbering of the rows in the pieces. */
+  #numbering: symbol | undefined;
+  /** The series table has to cover the samples from this time on, Unix ms. */
+  #oldestMs = Infinity;
+  #turnAtMs = -Infinity;
+
+  constructor(options: OpenOptions, stream: Stream, recent: RecentRecords) {
+    this.recent = recent;
+    this.pieces = new PieceReader(options, stream, options.sampleReader);
+    this.#options = options;
+    this.#key = keyText(stream.key);
+    this.#borrower = { signal: options.signal };
+  }
+
+  get memoryBytes(): number {
+    return this.recent.memoryBytes + this.#loadedBytes + this.pieces.spareBytes;
+  }
+
+  /** The number of decoded samples in memory. */
+  get samples(): number {
+    const all = [...[...this.all.values()].flatMap(({ pieces }) => pieces), ...this.pieces.spares];
+    return all.reduce((sum, { length }) => sum + length, 0);
+  }
+
+  withStanding(kind: Standing['kind']): readonly OpenTarget[] {
+    return [...this.all.values()].filter(({ standing }) => standing.kind === kind);
+  }
+
+  /**
+   * Gives the loaded targets their pieces of the stream's newest record. Returns whether there are any.
+   *
+   * @param samples those of its body, if the caller has them
+   */
+  add(sent: Listed, entry: ReplicaRecord, samples?: BodySamples): boolean {
+    if (this.all.size === 0) return false;
+    const places = placesIn(sent, (key) => {
+      const target = this.all.get(key);
+      return target?.isLoaded === true && isWithin(target.reach, sent);
+    });
+    if (places.length === 0) return false;
+    const { sampleReader } = this.#options;
+    sampleReader.keep(entry);
+    this.#oldestMs = Math.min(this.#oldestMs, sent.oldestMs);
+    const body = samples?.length === entry.headers.samples ? samples : sampleReader.decode(entry);
+    for (const piece of this.pieces.cut(places, body)) this.all.get(piece.key)?.add(piece);
+    return true;
+  }
+
+  /** Makes the series table and the pieces agree. Returns a promise only if it has to read the log. */
+  prepare(position: Pick<Position, 'nowMs' | 'until'>): Promise<void> | undefined {
+    const isReady = this.all.size === 0 || (this.#isCovered && !this.#isRenumbered);
+    if (isReady) this.#oldestMs = Infinity;
+    return isReady ? undefined : this.#load([], position);
+  }
+
+  /** Opens some targets or updates their reach, and loads those that fit. This may replace the series table. */
+  async open(keys: Iterable<number>, view: OutputView, until: number): Promise<void> {
+    const { nowMs } = view.situation;
+    const wanted: OpenTarget[] = [];
+    for (const key of keys) {
+      const reach = view.reachOf(key);
+      const known = this.all.get(key);
+      const target = known ?? new OpenTarget(key, reach, nowMs);
+      const isWider = target.isLoaded && (reach.fromMs < target.reach.fromMs || reach.oldestMs < target.reach.oldestMs);
+      if (isWider) this.#unload(target, nowMs);
+      if (isWider || known === undefined) wanted.push(target);
+      target.trim(reach);
+      this.all.set(key, target);
+    }
+    if (wanted.length > 0 || this.#isRenumbered) await this.#load(wanted, { nowMs, until });
+  }
+
+  /** Keeps to the budget, and lets the targets that wait for room have their turn. This may replace the series table. */
+  async takeTurns(position: Pick<Position, 'nowMs' | 'until'>): Promise<void> {
+    const { nowMs } = position;
+    for (const target of this.withStanding('queued')) {
+      if (queuedAtMs(target) <= nowMs - LONGEST_QUEUE_MS) target.standing = { kind: 'plain', until: 0 };
+    }
+    const limitBytes = this.#limitBytes;
+    let bytes = this.#loadedBytes;
+    const isTurnOver = nowMs >= this.#turnAtMs + TURN_MS;
+    if (this.withStanding('queued').length > 0 && (isTurnOver || bytes < limitBytes / 2)) {
+      if (isTurnOver) for (const target of this.withStanding('loaded')) this.#unload(target, nowMs);
+      await this.#load(this.withStanding('queued'), position);
+    } else if (bytes > limitBytes) {
+      for (const target of this.withStanding('loaded').toSorted((a, b) => b.bytes - a.bytes)) {
+        if (bytes <= limitBytes) break;
+        bytes -= target.bytes;
+        target.unload(nowMs);
+      }
+    }
+    if (isTurnOver) this.#turnAtMs = nowMs;
+  }
+
+  /** Closes all targets. Their pieces stay at hand, because an election opens many of them again. */
+  closeAll(): void {
+    for (const target of this.all.values()) this.#unload(target, 0);
+    this.all.clear();
+    this.#turnAtMs = -Infinity;
+    this.#options.budget.lend(this.#borrower, 0);
+  }
+
+  /** Closes all targets, and gives back all memory. */
+  free(): void {
+    this.closeAll();
+    this.pieces.limit(0);
+  }
+
+  /** Gives back the memory that closed targets and old spares have taken. */
+  sweep(): void {
+    this.pieces.limit(this.#account(this.#loadedBytes));
+  }
+
+  /** Returns the oldest timestamp that dedup remembers of any series that it holds back (Unix ms), or ∞. */
+  heldHistoryMs(view: OutputView): number {
+    let oldestMs = Infinity;
+    for (const target of this.all.values()) {
+      for (const row of target.heldRows(view)) {
+        if (view.table.lastMs(row) !== -Infinity) oldestMs = Math.min(oldestMs, view.table.oldestMs(row));
+      }
+    }
+    return oldestMs;
+  }
+
+  /** Loads as many of some queued targets as fit, in one pass over the log. */
+  async #load(queued: readonly OpenTarget[], position: Pick<Position, 'nowMs' | 'until'>): Promise<void> {
+    const renumbered = this.#isRenumbered ? this.withStanding('loaded') : [];
+    for (const target of renumbered) target.unload(position.nowMs);
+    this.#numbering = this.pieces.targets.numbering;
+    const targets = [...renumbered, ...queued];
+    const records = await this.recent.within(widestOf(targets.map(({ reach }) => reach)), position.until);
+    const { admitted, bytes } = this.#admit(targets, records);
+    const wanted = new Map(placesOf(admitted, records));
+    for (const { oldestMs } of wanted.keys()) this.#oldestMs = Math.min(this.#oldestMs, oldestMs);
+    if (!this.#isCovered) await this.#options.filter.lookBack(this.#key, this.#oldestMs);
+    this.#oldestMs = Infinity;
+    if (this.#isRenumbered) return this.#load(admitted, position);
+    for (const piece of await this.pieces.read(wanted, this.#account(bytes))) this.all.get(piece.key)?.add(piece);
+    for (const target of admitted) target.standing = { kind: 'loaded' };
+  }
+
+  /** Returns the targets that fit beside the loaded ones, and the memory of both. One that can never fit becomes plain. */
+  #admit(
+    targets: readonly OpenTarget[],
+    records: readonly Listed[],
+  ): { admitted: readonly OpenTarget[]; bytes: number } {
+    const needs = new Map<number, number>();
+    for (const [, places] of placesOf(targets, records)) {
+      for (const place of places) needs.set(place.key, (needs.get(place.key) ?? 0) + place.bytes);
+    }
+    const limitBytes = this.#limitBytes;
+    const mostBytes = this.#shareBytes + this.#options.budget.limits.sharedBytes;
+    const admitted: OpenTarget[] = [];
+    let bytes = this.#loadedBytes;
+    for (const target of targets.toSorted(byTurn)) {
+      const neededBytes = needs.get(target.key) ?? 0;
+      if (neededBytes > mostBytes) target.standing = { kind: 'plain', until: 0 };
+      if (bytes + neededBytes > limitBytes) continue;
+      bytes += neededBytes;
+      admitted.push(target);
+    }
+    return { admitted, bytes };
+  }
+
+  /** Notes what the loaded targets take, and returns the room for spares. Those never borrow. */
+  #account(loadedBytes: number): number {
+    this.#options.budget.lend(this.#borrower, loadedBytes - this.#shareBytes);
+    return this.#shareBytes - loadedBytes;
+  }
+
+  #unload(target: OpenTarget, nowMs: number): void {
+    const pieces = target.unload(nowMs);
+    if (!this.#isRenumbered) this.pieces.giveBack(pieces);
+  }
+
+  get #loadedBytes(): number {
+    let bytes = 0;
+    for (const target of this.all.values()) bytes += target.bytes;
+    return bytes;
+  }
+
+  get #shareBytes(): number {
+    return this.#options.budget.shareBytes(this.pieces.targets.table.size);
+  }
+
+  get #limitBytes(): number {
+    return this.#shareBytes + this.#options.budget.reserveBytes(this.#borrower);
+  }
+
+  get #isRenumbered(): boolean {
+    return this.#numbering !== this.pieces.targets.numbering;
+  }
+
+  get #isCovered(): boolean {
+    return this.#options.state.index.floorMs(this.#key) < this.#oldestMs;
+  }
+}
+
+function queuedAtMs({ standing }: OpenTarget): number {
+  return standing.kind === 'queued' ? standing.sinceMs : Infinity;
+}
+
+/** Who has waited longest is first. The targets of one scrape stay together, because its `up` is evidence for the rest. */
+function byTurn(one: OpenTarget, other: OpenTarget): number {
+  return queuedAtMs(one) - queuedAtMs(other) || one.key - other.key;
+}
+
+/** Yields the records that have samples within the reach of some targets, with the places of those. */
+function* placesOf(targets: readonly OpenTarget[], records: readonly Listed[]): Generator<[Listed, readonly Place[]]> {
+  const reaches = new Map(targets.map(({ key, reach }) => [key, reach]));
+  const few = targets.length <= FEW_TARGETS ? [...reaches.keys()] : undefined;
+  for (const sent of records) {
+    if (few !== undefined && !sent.hasAnyOf(few)) continue;
+    const places = placesIn(sent, (key) => {
+      const reach = reaches.get(key);
+      return reach !== undefined && isWithin(reach, sent);
+    });
+    if (places.length > 0) yield [sent, places];
+  }
+}

@@ -1,0 +1,119 @@
+import { isFarAhead } from '@tandem/prometheus/series';
+import type { TargetRuns } from '@tandem/remote-write';
+import { entryOf } from '@tandem/runtime/maps';
+
+import { isTakenBack, setsClockBack } from '../../log-time.ts';
+import type { OutputOptions } from '../../output/deduped-output.ts';
+import type { ReplicaRecord } from '../../replica-record.ts';
+import type { Reach } from '../reach.ts';
+import { Listed } from './listed.ts';
+import { offsetBefore, readSlices, streamEntryOf } from './read-again.ts';
+import { RecentRecords } from './recent-records.ts';
+import type { SampleReader } from './sample-reader.ts';
+
+/** The lists cover the reach of most targets when they become overdue, and show which targets are new. */
+const LISTED_MS = 780_000;
+/** Old records are forgotten this often, because that copies the lists. */
+const SWEEP_EVERY_MS = 60_000;
+
+/**
+ * Lists the recent records of all streams of a partition. It reads them once, when the first stream asks, and from then
+ * on lists each record as it comes. So neither an election nor a new cluster reads the log again.
+ */
+export class PartitionRecords {
+  readonly #options: OutputOptions;
+  readonly #reader: SampleReader;
+  readonly #byStream = new Map<string, RecentRecords>();
+  /** The log time and the offset from which all streams have been listed. */
+  #start: { readonly fromMs: number; readonly offset: number } | undefined;
+  #sweptAtMs = -Infinity;
+
+  constructor(options: OutputOptions, reader: SampleReader) {
+    this.#options = options;
+    this.#reader = reader;
+  }
+
+  of(streamId: string): RecentRecords {
+    return entryOf(
+      this.#byStream,
+      streamId,
+      () => new RecentRecords((reach, until) => this.#cover(streamId, reach, until)),
+    );
+  }
+
+  /** Lists the partition's newest record, unless it has no samples or no stream has asked for records yet. */
+  add(streamId: string, entry: ReplicaRecord, runs?: TargetRuns): Listed | undefined {
+    if (this.#start === undefined || entry.headers.samples === 0) return undefined;
+    const sent = new Listed(entry, runs ?? this.#reader.runsOf(entry), this.#options.state.elections.nowMs);
+    this.of(streamId).add(sent);
+    return sent;
+  }
+
+  /** Forgets all records, and lists none until a stream asks again. */
+  clear(): void {
+    this.#options.state.passed.clear();
+    if (this.#start === undefined) return;
+    this.#start = undefined;
+    this.#sweptAtMs = -Infinity;
+    for (const recent of this.#byStream.values()) recent.sweep(Infinity);
+  }
+
+  /** Forgets old records, and the empty lists that are not in use. */
+  sweep(isInUse: (streamId: string) => boolean): void {
+    const { nowMs } = this.#options.state.elections;
+    if (nowMs < this.#sweptAtMs + SWEEP_EVERY_MS) return;
+    this.#sweptAtMs = nowMs;
+    for (const [streamId, recent] of this.#byStream) {
+      recent.sweep(nowMs - LISTED_MS);
+      if (recent.first === undefined && !isInUse(streamId)) this.#byStream.delete(streamId);
+    }
+  }
+
+  /** Records that are older than the lists' usual span are listed only for the stream that asks. */
+  async #cover(streamId: string, reach: Reach, until: number): Promise<void> {
+    const { state } = this.#options;
+    const fromMs = Math.max(reach.fromMs, state.elections.nowMs - LISTED_MS);
+    if (fromMs < (this.#start?.fromMs ?? Infinity)) {
+      const offset = await this.#read(fromMs, this.#start?.offset ?? until);
+      this.#start = { fromMs, offset };
+      state.passed.clear();
+    }
+    const recent = this.of(streamId);
+    if (reach.fromMs >= Math.min(fromMs, recent.extendedFromMs) || recent.beginsBefore(reach.oldestMs)) return;
+    await this.#read(reach.fromMs, recent.first?.offset ?? until, streamId);
+    recent.extendedFromMs = reach.fromMs;
+  }
+
+  /** Lists the records from a log time on and before an offset, of all streams or of one. Returns where it began. */
+  async #read(fromMs: number, until: number, onlyId?: string): Promise<number> {
+    const { elections, passed } = this.#options.state;
+    const from = Math.min(until, Math.max(0, await offsetBefore(this.#options, fromMs)));
+    const found = new Map<string, Listed[]>();
+    let clockMs = -Infinity;
+    for await (const records of readSlices(this.#options, { from, until, isTransient: true })) {
+      for (const record of records) {
+        const isSetBack = setsClockBack(record, clockMs);
+        clockMs = isSetBack ? record.timestampMs : Math.max(clockMs, record.timestampMs);
+        if (isSetBack) for (const listed of found.values()) setBack(listed, clockMs);
+        const entry = streamEntryOf(record);
+        if (entry === undefined || isTakenBack(entry.headers, elections.nowMs)) continue;
+        if (onlyId !== undefined && entry.streamId !== onlyId) continue;
+        const sent = new Listed(entry, this.#reader.runsOf(entry), clockMs);
+        sent.hasPassed = passed.has(entry);
+        entryOf(found, entry.streamId, () => []).push(sent);
+      }
+    }
+    for (const [streamId, listed] of found) {
+      const recent = this.of(streamId);
+      const nextMs = recent.first?.arrivedMs ?? elections.nowMs;
+      if (isFarAhead(clockMs, nextMs)) setBack(listed, nextMs);
+      recent.prepend(listed);
+    }
+    return from;
+  }
+}
+
+/** Gives the records from a clock that was ahead the time to which it was set back, so that the waits for them end. */
+function setBack(listed: readonly Listed[], timeMs: number): void {
+  for (const sent of listed) sent.arrivedMs = Math.min(sent.arrivedMs, timeMs);
+}

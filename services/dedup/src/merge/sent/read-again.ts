@@ -1,0 +1,83 @@
+// Reads ranges of `samples` that dedup has passed.
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+import type { LogRecord } from '@tandem/log';
+import { clusterIdOf, decodeSamplesHeaders, shardId } from '@tandem/records';
+
+import { sourceOf } from '../../context.ts';
+import { isElectable } from '../../election/cluster-state.ts';
+import { cameBefore } from '../../log-time.ts';
+import type { OutputOptions } from '../../output/deduped-output.ts';
+import type { ReplicaRecord } from '../../replica-record.ts';
+import type { Stream } from '../stream.ts';
+
+/** `from` is inclusive and `until` is exclusive. */
+export interface OffsetRange {
+  readonly from: number;
+  readonly until: number;
+}
+
+/** The size of one read, which limits how long other partitions wait. */
+const SLICE_BYTES = 1_048_576;
+
+/** Reads a stream's records with samples again, a slice at a time and without decoding their bodies. */
+export async function* readStream(
+  options: OutputOptions,
+  stream: Stream,
+  range: OffsetRange,
+): AsyncGenerator<readonly ReplicaRecord[]> {
+  for await (const records of readSlices(options, range)) {
+    yield records.flatMap((one) => streamEntryOf(one) ?? []).filter(({ streamId }) => streamId === stream.id);
+  }
+}
+
+/** Reads the records of all streams again. */
+export async function* readSlices(
+  options: OutputOptions,
+  range: OffsetRange & { readonly isTransient?: boolean },
+): AsyncGenerator<readonly LogRecord[]> {
+  const { from, until } = range;
+  const { reader, signal } = options;
+  if (from >= until) return;
+  for await (const { records } of reader.read({ ...sourceOf(options), maxBatchBytes: SLICE_BYTES, ...range })) {
+    yield records.filter(({ offset }) => offset >= from && offset < until);
+    await nextTurn();
+  }
+  signal.throwIfAborted();
+}
+
+/**
+ * Returns the offset of the last record of `samples` that surely came before a log time, Unix ms, or one below the
+ * start. The log's own look-up passes over the records that it stamped too early, so this reads back from its answer.
+ */
+export async function offsetBefore(options: OutputOptions, timeMs: number): Promise<number> {
+  const { reader } = options;
+  const { topic, partition } = sourceOf(options);
+  const { start } = await reader.bounds(topic, partition);
+  let until = await reader.offsetAt(topic, partition, Math.max(0, Math.floor(timeMs)));
+  for (let step = 1; until > start; step *= 2) {
+    const from = Math.max(start, until - step);
+    let last: LogRecord | undefined;
+    for await (const records of readSlices(options, { from, until }))
+      last = records.findLast((record) => cameBefore(record, timeMs)) ?? last;
+    if (last !== undefined) return last.offset;
+    until = from;
+  }
+  return until - 1;
+}
+
+/** Returns the offset of `samples` from which its samples came at or after a log time, Unix ms. */
+export async function offsetAt(options: OutputOptions, timeMs: number): Promise<number> {
+  return (await offsetBefore(options, timeMs)) + 1;
+}
+
+/** Returns a record with its headers, if it has samples of any stream. */
+export function streamEntryOf(record: LogRecord): (ReplicaRecord & { readonly streamId: string }) | undefined {
+  const decoded = decodeSamplesHeaders(record.headers);
+  if (!decoded.ok) return undefined;
+  const { headers } = decoded;
+  const { tenant, pair, shard, samples } = headers;
+  if (pair === undefined || samples === 0 || !isElectable(pair.replica)) return undefined;
+  const streamId = shard === undefined ? clusterIdOf(tenant, pair.cluster) : shardId(tenant, pair.cluster, shard);
+  return { record, headers, streamId };
+}

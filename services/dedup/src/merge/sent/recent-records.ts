@@ -1,0 +1,110 @@
+import { QUEUES_APART_MS } from '@tandem/prometheus/series';
+
+import type { Reach } from '../reach.ts';
+import { isBacklog, overtakenMs, progressOf, type Situation } from '../situation.ts';
+import { RECENT_MS } from '../waits.ts';
+import { Inventory } from './inventory.ts';
+import type { Listed } from './listed.ts';
+
+/** Lists a stream's recent records by their headers. */
+export class RecentRecords {
+  /** What each replica has, by these records. */
+  inventory = new Inventory();
+  /** The log time from which it is complete, if it has been extended beyond the partition's other lists, Unix ms. */
+  extendedFromMs = Infinity;
+  readonly #read: (reach: Reach, until: number) => Promise<void>;
+  /** The stream's records from a log time on, in order. */
+  #listed: Listed[] = [];
+
+  /** @param read lists the records within a reach and before an offset, as far as they are not listed */
+  constructor(read: (reach: Reach, until: number) => Promise<void>) {
+    this.#read = read;
+  }
+
+  get first(): Listed | undefined {
+    return this.#listed[0];
+  }
+
+  get memoryBytes(): number {
+    return this.#listed.reduce((sum, { runs }) => sum + 24 * runs.keys.length, 0);
+  }
+
+  /** Lists the stream's newest record. */
+  add(sent: Listed): void {
+    this.#listed.push(sent);
+    this.inventory.add(sent);
+  }
+
+  /** Lists records that came before all the others. */
+  prepend(earlier: readonly Listed[]): void {
+    const until = this.first?.offset ?? Infinity;
+    this.#listed = [...earlier.filter(({ offset }) => offset < until), ...this.#listed];
+    this.inventory = new Inventory();
+    for (const sent of this.#listed) this.inventory.add(sent);
+  }
+
+  /** Makes the list complete from a log time on, up to an offset. */
+  cover(fromMs: number, until: number): Promise<void> {
+    return this.#read({ fromMs, oldestMs: -Infinity }, until);
+  }
+
+  /** Returns the records before an offset that may be within a reach. */
+  async within(reach: Reach, until: number): Promise<readonly Listed[]> {
+    await this.#read(reach, until);
+    return this.since(reach.fromMs);
+  }
+
+  /** Checks whether the list begins in a backlog, of which no replica had sent a timestamp from some time on. */
+  beginsBefore(timestampMs: number): boolean {
+    const start = this.#listed.slice(0, this.#indexFrom((this.first?.arrivedMs ?? 0) + RECENT_MS));
+    const hasAll = [...this.inventory.replicas].every((name) => start.some(({ replica }) => replica === name));
+    return start.length > 0 && hasAll && start.every(({ newestMs }) => newestMs < timestampMs);
+  }
+
+  /** Returns the listed records that arrived from a log time on. */
+  since(fromMs: number): readonly Listed[] {
+    return this.#listed.slice(this.#indexFrom(fromMs));
+  }
+
+  /** Counts the samples of all replicas that arrived from a log time on. */
+  samplesSince(fromMs: number): number {
+    return this.since(fromMs).reduce((sum, { samples }) => sum + samples, 0);
+  }
+
+  /** Returns the keys of the targets with the same timestamp as a replica's scrape that arrived at a log time. */
+  keysAt(replica: string, timestampMs: number, arrivedMs: number): readonly number[] {
+    const keys: number[] = [];
+    for (let at = this.#indexFrom(arrivedMs - QUEUES_APART_MS); ; at++) {
+      const sent = this.#listed[at];
+      if (sent === undefined || sent.arrivedMs > arrivedMs + QUEUES_APART_MS) return keys;
+      if (sent.replica === replica && sent.oldestMs <= timestampMs && timestampMs <= sent.newestMs)
+        keys.push(...sent.keysAt(timestampMs));
+    }
+  }
+
+  /** Checks whether a replica has just sent a backlog that may have overtaken other requests. */
+  awaitsOvertaken(situation: Situation): boolean {
+    if (!situation.replicas.some(({ isUnordered }) => isUnordered)) return false;
+    return this.since(situation.nowMs - overtakenMs(situation) + 1).some(
+      ({ isUnordered, newestMs, arrivedMs, replica }) =>
+        isUnordered && isBacklog(newestMs, arrivedMs) && progressOf(situation, replica) !== undefined,
+    );
+  }
+
+  /** Forgets the records that arrived before a log time. */
+  sweep(fromMs: number): void {
+    this.#listed = this.#listed.slice(this.#indexFrom(fromMs));
+    this.extendedFromMs = Math.max(this.extendedFromMs, fromMs);
+    this.inventory.sweep(fromMs);
+  }
+
+  #indexFrom(fromMs: number): number {
+    let from = 0;
+    for (let to = this.#listed.length; from < to;) {
+      const middle = (from + to) >>> 1;
+      if ((this.#listed[middle]?.arrivedMs ?? Infinity) < fromMs) from = middle + 1;
+      else to = middle;
+    }
+    return from;
+  }
+}

@@ -1,0 +1,169 @@
+import type { Label } from '@tandem/prometheus/series';
+import { listedCounters, readSamples, type TargetRuns } from '@tandem/remote-write';
+import { inTurn } from '@tandem/runtime/time';
+
+import { readBody, runsOf, walkBody } from '../../output/bodies.ts';
+import { BodySamples } from '../../output/body-samples.ts';
+import { bodyOf, type OutputOptions } from '../../output/deduped-output.ts';
+import type { ReplicaRecord } from '../../replica-record.ts';
+import { fetchListed } from './fetch-listed.ts';
+import type { Stock } from './inventory.ts';
+import type { Listed } from './listed.ts';
+import { streamEntryOf } from './read-again.ts';
+
+/** The newest bodies with samples of open targets stay in memory, because those are likely to be emitted soon. */
+const CACHE_BYTES = 4 * 1_048_576;
+const CACHE_MS = 60_000;
+
+/** Which samples are counters is remembered for this many, because the targets of a record move at different times. */
+const COUNTER_BYTES = 4 * 1_048_576;
+/** Beyond this many targets, their origins are read anew. */
+const MAX_ORIGINS = 50_000;
+
+/** What the labels of a target's series say. */
+export interface TargetOrigin {
+  /** Whether they name a scrape target. Otherwise they have one metric name, as the result of a rule does. */
+  readonly isScraped: boolean;
+  readonly job: string;
+}
+
+/** A listed record as it was read again. It has no entry if retention has removed it. */
+export interface Fetched {
+  readonly sent: Listed;
+  readonly entry: ReplicaRecord | undefined;
+}
+
+/** Tells whether the sample at a position of a record is declared a counter. */
+export type CounterFlags = (sent: Listed, position: number) => boolean;
+
+/** Finds and decodes the records of a partition of `samples`. */
+export class SampleReader {
+  readonly #options: OutputOptions;
+  readonly #samples = new BodySamples();
+  readonly #cache = new Map<number, ReplicaRecord>();
+  readonly #origins = new Map<number, TargetOrigin>();
+  #cachedBytes = 0;
+  #counters = new WeakMap<Listed, Uint8Array>();
+  #counterBytes = 0;
+
+  constructor(options: OutputOptions) {
+    this.#options = options;
+  }
+
+  runsOf(entry: ReplicaRecord): TargetRuns {
+    return runsOf(bodyOf(this.#options, entry), this.#options.settings);
+  }
+
+  /** Returns a record's samples, which are valid until the next call, or `undefined` if its body is unreadable. */
+  decode(entry: ReplicaRecord): BodySamples | undefined {
+    const { partition, logger, settings } = this.#options;
+    const walked = walkBody(bodyOf(this.#options, entry), settings, this.#samples.clear());
+    if (walked.ok && this.#samples.length >= entry.headers.samples) return this.#samples;
+    logger.warn({ partition, offset: entry.record.offset }, 'cannot fill holes from a record: its body is unreadable');
+    return undefined;
+  }
+
+  /** Tells for each sample of some ascending records whether its name, its type or a header makes it a counter. */
+  async countersOf(listed: readonly Listed[]): Promise<CounterFlags> {
+    if (this.#counterBytes > COUNTER_BYTES) this.#forgetCounters();
+    for await (const { sent, entry } of this.fetch(listed.filter((one) => !this.#counters.has(one)))) {
+      if (entry === undefined) continue;
+      this.keep(entry);
+      this.#counters.set(sent, await inTurn(() => this.#countersIn(entry), this.#options.clock));
+      this.#counterBytes += entry.headers.samples;
+    }
+    return (sent, position) => this.#counters.get(sent)?.[position] === 1;
+  }
+
+  #countersIn(entry: ReplicaRecord): Uint8Array {
+    const { samples, counters: names } = entry.headers;
+    const counters = new Uint8Array(samples);
+    const { settings } = this.#options;
+    const body = bodyOf(this.#options, entry);
+    let position = 0;
+    walkBody(body, settings, {
+      advance: (_high, _low, _timestampMs, { monotonic }) => {
+        counters[position++] = Number(monotonic);
+        return true;
+      },
+    });
+    if (names === undefined) return counters;
+    const listed = readBody(body, settings, (_, data) => ({ ok: true as const, are: listedCounters(data, names) }));
+    return listed.ok ? counters.map((isCounter, at) => isCounter | Number(listed.are[at] === true)) : counters;
+  }
+
+  #forgetCounters(): void {
+    this.#counters = new WeakMap();
+    this.#counterBytes = 0;
+  }
+
+  /** Reads the labels of a target from a record that has it. They are the same in all, as far as they matter here. */
+  async originOf(key: number, { sent, run }: Stock): Promise<TargetOrigin> {
+    const known = this.#origins.get(key);
+    if (known !== undefined) return known;
+    const position = sent.runs.counts.slice(0, run).reduce((sum, count) => sum + count, 0);
+    let labels: readonly Label[] = [];
+    for await (const { entry } of this.fetch([sent])) if (entry) labels = this.#labelsAt(entry, position);
+    const valueOf = (wanted: string): string => labels.find(({ name }) => name === wanted)?.value ?? '';
+    const isScraped = valueOf('job') !== '' && valueOf('instance') !== '' && !/:|^ALERTS/u.test(valueOf('__name__'));
+    const origin = { isScraped, job: isScraped ? valueOf('job') : '' };
+    if (this.#origins.size >= MAX_ORIGINS) this.#origins.clear();
+    this.#origins.set(key, origin);
+    return origin;
+  }
+
+  /** Returns the labels of the series whose first sample is at a position of the body. */
+  #labelsAt(entry: ReplicaRecord, position: number): readonly Label[] {
+    let found: readonly Label[] = [];
+    let samples = 0;
+    const count = (): number => samples++;
+    const series = (_high: number, _low: number, labels: () => readonly Label[]): number => {
+      if (samples === position) found = labels();
+      return samples > position ? -1 : 0;
+    };
+    readBody(bodyOf(this.#options, entry), this.#options.settings, (protocol, data) =>
+      readSamples(protocol, data, { series, sample: count, stale: count, histogram: count }),
+    );
+    return found;
+  }
+
+  /** Keeps a record at hand for a while. */
+  keep(entry: ReplicaRecord): void {
+    const { offset, value, timestampMs } = entry.record;
+    if (this.#cache.has(offset)) return;
+    this.#cache.set(offset, entry);
+    this.#cachedBytes += value?.length ?? 0;
+    this.evict(timestampMs);
+  }
+
+  evict(nowMs: number): void {
+    for (const [offset, { record }] of this.#cache) {
+      if (this.#cachedBytes <= CACHE_BYTES && record.timestampMs > nowMs - CACHE_MS) return;
+      this.#cache.delete(offset);
+      this.#cachedBytes -= record.value?.length ?? 0;
+    }
+  }
+
+  /** Yields some ascending records, each of them once. */
+  async *fetch(listed: readonly Listed[], isTransient = false): AsyncGenerator<Fetched> {
+    const all = listed.map((sent) => ({ sent, entry: this.#cache.get(sent.offset) }));
+    const missing = all.filter(({ entry }) => entry === undefined).map(({ sent }) => sent);
+    let at = 0;
+    for await (const record of missing.length === 0 ? [] : fetchListed(this.#options, missing, isTransient)) {
+      for (let next = all[at]; next !== undefined && next.sent.offset <= record.offset; next = all[++at]) {
+        yield next.sent.offset === record.offset ? { sent: next.sent, entry: streamEntryOf(record) } : next;
+      }
+    }
+    yield* all.slice(at);
+  }
+
+  /** Decodes some ascending records one by one. Their samples are valid during the call, and absent if they are lost. */
+  async decodeEach(
+    listed: readonly Listed[],
+    use: (sent: Listed, body: BodySamples | undefined) => void,
+  ): Promise<void> {
+    for await (const { sent, entry } of this.fetch(listed, true)) {
+      await inTurn(() => use(sent, entry && this.decode(entry)), this.#options.clock);
+    }
+  }
+}

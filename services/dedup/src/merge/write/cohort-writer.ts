@@ -1,0 +1,173 @@
+import { HOLE_INTERVALS } from '@tandem/prometheus/series';
+import type { MergeReason } from '@tandem/records';
+
+import type { Origin } from '../../output/emitted-targets.ts';
+import { wasRepeated } from '../evidence/repeated.ts';
+import { type Moment, originOf } from '../moment.ts';
+import type { Candidate, Emitted } from '../output-view.ts';
+import { type Cohort, settledMs } from '../sent/cohorts.ts';
+import type { Piece } from '../sent/piece.ts';
+import { isOfScrape } from '../situation.ts';
+import { BEAT_MS } from '../waits.ts';
+import type { Cause, Emission } from './emission.ts';
+
+/** Which samples of one replica are taken. Times are those of scrapes, Unix ms. */
+export interface Take {
+  readonly replica: string;
+  readonly reason: MergeReason;
+  /** The scrapes that are taken whole. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** Series that are running also continue with earlier samples after this time, so that they get no gap. */
+  readonly afterMs: number;
+  /** Other series also start with earlier samples that arrived from this log time on. */
+  readonly arrivedFromMs: number;
+  /** Whether the cohort still waits for a decision. */
+  readonly isHeld: boolean;
+}
+
+interface Picked extends Candidate {
+  readonly piece: Piece;
+  readonly at: number;
+}
+
+/** Carries out the decisions on one cohort: it records the samples in the series table, and has them emitted. */
+export class CohortWriter {
+  /** The oldest last sample among the series whose samples wait although their scrape has passed, Unix ms. */
+  waitingFromMs = Infinity;
+  readonly #moment: Moment;
+  readonly #emission: Emission;
+  readonly #key: number;
+  readonly #cohort: Cohort;
+  readonly #isFromEarlierEpoch: boolean;
+
+  constructor(moment: Moment, emission: Emission, key: number, cohort: Cohort, { epoch, lastMs }: Emitted) {
+    this.#moment = moment;
+    this.#emission = emission;
+    this.#key = key;
+    this.#cohort = cohort;
+    this.#isFromEarlierEpoch = lastMs === -Infinity ? moment.isElection : epoch !== moment.elected.epoch;
+  }
+
+  /** Returns whether any sample has to wait, apart from those that are far ahead. */
+  take(take: Take, emitted: Emitted): boolean {
+    const picks = this.#pick(take, emitted);
+    if (picks.length === 0) return false;
+    const { view, elected, transaction, options } = this.#moment;
+    const { table, situation } = view;
+    const target = view.targets.open(this.#key);
+    const sourceId = view.sources.idOf(elected.epoch, take.replica);
+    const isCaughtUp = take.replica === elected.replica && this.#isFromEarlierEpoch;
+    const untilSettledMs = settledMs(this.#cohort.copies.get(take.replica) ?? [], situation);
+    const isSkipping = wasRepeated(this.#cohort, emitted, picks[0]?.sent.arrivedMs ?? Infinity);
+    // vmagent stamps a marker with the time of the scrape. Dedup therefore looks for a hole before it by the scrape
+    // interval, because an exporter can set timestamps that are closer together.
+    const scrapeIntervalMs = view.scrapeIntervalMs(this.#key);
+    const waiting = new Set<number>();
+    let cause: Cause | undefined;
+    let causedBy: Candidate['sent'] | undefined;
+    let markers = 0;
+    for (const picked of picks) {
+      const { piece, at, row, sent, timestampMs, isStale } = picked;
+      if (timestampMs <= table.lastMs(row) || waiting.has(row)) continue;
+      const timeMs = piece.timeMs(at);
+      // A series that is behind the rest of its scrape may have a request that was overtaken.
+      const mayBeOvertaken = sent.isUnordered && emitted.isSteady && !isSkipping && timeMs > untilSettledMs;
+      const isNextScrape = isStale && view.distanceMs(picked) <= HOLE_INTERVALS * scrapeIntervalMs;
+      const verdict = view.admit(picked, take.isHeld || (mayBeOvertaken && !isNextScrape), emitted.intervalMs);
+      if (verdict === 'wait') {
+        if (timeMs === timestampMs) waiting.add(row);
+        this.waitingFromMs = Math.min(this.waitingFromMs, table.lastMs(row));
+      }
+      if (verdict !== 'emit') continue;
+      if (cause === undefined || sent !== causedBy)
+        cause = { reason: take.reason, origin: originOf(this.#moment, sent), isCaughtUp };
+      causedBy = sent;
+      const { origin } = cause;
+      table.setSource(sourceId, origin.seenMs);
+      table.record(row, timestampMs, piece.value(at), isStale);
+      target.note(timeMs, !isStale, origin);
+      this.#emission.addSample(row, piece.sent, piece.position(at), cause);
+      markers += Number(isStale);
+    }
+    if (markers > 0) transaction.afterCommit(() => options.metrics.fillMarkers.inc({ verdict: 'released' }, markers));
+    return waiting.size > 0;
+  }
+
+  /** Ends the series that are still running, each with the labels that a piece has. */
+  end(series: Iterable<readonly [number, Piece]>, timestampMs: number, origin: Origin, reason: MergeReason): void {
+    const { table, targets, sources } = this.#moment.view;
+    const cause = { reason, origin, isCaughtUp: false };
+    table.setSource(sources.idOf(origin.epoch, origin.replica), origin.seenMs);
+    for (const [row, { sent }] of series) {
+      if (table.hasEnded(row) || table.lastMs(row) >= timestampMs) continue;
+      table.record(row, timestampMs, NaN, true);
+      targets.open(this.#key).note(timestampMs, false, origin);
+      this.#emission.addMarker(row, sent, timestampMs, cause);
+    }
+  }
+
+  /** Returns the samples that may be emitted, oldest first. Of two with one timestamp, the first to arrive is first. */
+  #pick({ replica, fromMs, untilMs, afterMs, arrivedFromMs }: Take, { source }: Emitted): readonly Picked[] {
+    const { view } = this.#moment;
+    const { table } = view;
+    const { copies } = this.#cohort;
+    const parts = this.#cohort.parts.filter(
+      (part) => part.piece.sent.replica === replica && part.firstNew(table) < part.length,
+    );
+    if (parts.every((part) => part.fromMs >= untilMs + BEAT_MS)) return [];
+    // Timestamps that are far ahead were an episode if the replica has sent correct ones since.
+    const correctMs = Math.max(...(copies.get(replica) ?? []).map((one) => (one.kind === 'data' ? one.arrivedMs : 0)));
+    const picks: Picked[] = [];
+    const unpicked = new Set<number>();
+    let replacedMs: number | undefined;
+    for (const part of parts) {
+      const { piece } = part;
+      const { sent } = piece;
+      for (let n = part.firstNew(table); n < part.length; n++) {
+        const at = part.index(n);
+        const row = piece.row(at);
+        const timestampMs = piece.timestampMs(at);
+        const timeMs = piece.timeMs(at);
+        if (timestampMs <= table.lastMs(row) || (timeMs !== timestampMs && sent.arrivedMs <= correctMs)) continue;
+        const isStale = piece.isStale(at);
+        const isLater = timeMs > untilMs && !(isStale && isOfScrape(timeMs, untilMs, sent.isUnordered));
+        if (isLater) unpicked.add(row);
+        // A timestamp that is far ahead counts as early, but must not overtake the samples before it.
+        if (isLater || (timeMs !== timestampMs && unpicked.has(row))) continue;
+        // Before a move, a series that only the new source has would stand beside those of the old one.
+        const isTaken =
+          timeMs >= fromMs ||
+          (view.isRunning(row)
+            ? timeMs > afterMs && (!isStale || source === replica)
+            : sent.arrivedMs >= arrivedFromMs && timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
+        if (isTaken) picks.push({ sent, row, timestampMs, isStale, piece, at });
+      }
+    }
+    picks.sort((a, b) => a.timestampMs - b.timestampMs);
+    if (picks[0] === undefined || picks[0].timestampMs >= fromMs) return picks;
+    // A series joins a replica only if that still has it. One that both have dropped may be the old version of another.
+    const continued = new Set(picks.filter(({ timestampMs }) => timestampMs >= fromMs).map(({ row }) => row));
+    const isAbandoned = (row: number): boolean =>
+      !continued.has(row) && !unpicked.has(row) && view.isRunning(row) && view.sourceOf(row) !== replica;
+    const kept = picks.filter(({ row }) => !isAbandoned(row));
+    return this.#withoutDips(kept, replica, fromMs);
+  }
+
+  /**
+   * A series that has fallen behind its cohort catches up with samples that no comparison has judged. Those below its
+   * last value are left out if it is back at that value afterwards, because a counter would seem to be reset.
+   */
+  #withoutDips(picks: readonly Picked[], replica: string, fromMs: number): readonly Picked[] {
+    const { view } = this.#moment;
+    const isLower = ({ row, piece, at }: Picked): boolean => piece.value(at) < view.table.value(row);
+    const backMs = new Map(
+      picks.filter((picked) => !isLower(picked)).map(({ row, timestampMs }) => [row, timestampMs]),
+    );
+    return picks.filter((picked) => {
+      const { row, timestampMs } = picked;
+      const isJoining = timestampMs < fromMs && view.sourceOf(row) !== replica;
+      return !isJoining || !isLower(picked) || timestampMs > (backMs.get(row) ?? -Infinity);
+    });
+  }
+}
