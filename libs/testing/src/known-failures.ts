@@ -85,22 +85,6 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     violations: ['false-reset in c/requests_total{j0}: a@438.043=111699 was read before b@428.675=127411'],
   },
   {
-    test: 'healthy-pair',
-    seed: 31_337_002_125,
-    subject: 'merge',
-    what: 'Two ten-minute scrapes that share their `up` start on the standby, and that `up` stays there.',
-    violations: [
-      'not sent: container_cpu_seconds_total of j1, 5 from 71.901 to 85.377 s',
-      'not sent: container_memory_bytes of j1, 5 from 71.901 to 85.377 s',
-      'not sent: up of j1, 12 from 85.977 to 3273.95 s',
-      'not sent: scrape_samples_scraped of j1, 12 from 85.977 to 3273.95 s',
-      'not sent: requests_total of j1, 1 from 273.95 to 273.95 s',
-      'not sent: load of j1, 1 from 273.95 to 273.95 s',
-      'missing: up of j1, 12 from 321.7 to 3347.087 s',
-      'missing: scrape_samples_scraped of j1, 12 from 321.7 to 3347.087 s',
-    ],
-  },
-  {
     test: 'overtaking',
     seed: 75_505_731,
     subject: 'order',

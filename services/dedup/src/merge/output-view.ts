@@ -1,4 +1,5 @@
 import {
+  CLOCKS_APART_MS,
   FAR_AHEAD_MS,
   HOLE_INTERVALS,
   isFarAhead,
@@ -177,17 +178,19 @@ export class OutputView {
     const newestMs = rows.reduce((most, row) => Math.max(most, table.seenMs(row)), -Infinity);
     const sharedMs = this.#intervalOf(kinds);
     let fromMs = Infinity;
+    let delayMs = 0;
     for (const row of rows) {
       const intervalMs = table.intervalMs(row) || sharedMs;
       const seenMs = table.seenMs(row);
       const keptMs = table.hasEnded(row) ? (intervalMs || 0) + QUEUES_APART_MS : patienceMs(intervalMs, situation);
       if (seenMs < newestMs - keptMs) continue;
       fromMs = Math.min(fromMs, reachMs(table.lastMs(row), seenMs, intervalMs, situation));
+      delayMs = Math.max(delayMs, seenMs - table.lastMs(row));
       // Only its earlier rounds show that several scrapes share an `up`, and that its pauses are no holes.
       if (describesScrapes(key) && !this.showsInterval(key, row))
         fromMs = Math.min(fromMs, seenMs - (table.lastMs(row) - table.oldestMs(row)) - QUEUES_APART_MS);
     }
-    return { fromMs, oldestMs: -Infinity };
+    return { fromMs, oldestMs: fromMs - delayMs - CLOCKS_APART_MS };
   }
 
   /** Returns the oldest timestamp that shows the interval of some live series. */

@@ -2,6 +2,8 @@
 const ADVANCE_MS = 100;
 /** The audits of elections may overdraw the budget by this much. */
 const MAX_DEBT_MS = 120_000;
+/** One round borrows at most this much, because the stream needs the CPU most just after an election. */
+const ROUND_LOAN_MS = 2000;
 const MAX_CREDIT_MS = 600_000;
 
 /** The CPU time that the audit may use: a share of what the rest of the process has used. */
@@ -12,6 +14,8 @@ export class Budget {
   #advanceMs = ADVANCE_MS;
   #readMs: number;
   #isSpending = false;
+  /** The credit at which the current round has borrowed enough. */
+  #floorMs = 0;
 
   /** `cpuMs` returns the CPU time of the process so far. */
   constructor(cpuMs: () => number, share: () => number) {
@@ -44,6 +48,10 @@ export class Budget {
     return this.creditMs > -MAX_DEBT_MS;
   }
 
+  get canBorrowNow(): boolean {
+    return this.creditMs > this.#floorMs;
+  }
+
   /**
    * Charges all that the process uses during the work, because the driver's part cannot be told from that of others.
    *
@@ -51,6 +59,7 @@ export class Budget {
    */
   async spend(work: () => Promise<void>): Promise<number> {
     const beforeMs = this.creditMs;
+    this.#floorMs = Math.max(-MAX_DEBT_MS, Math.min(0, beforeMs) - ROUND_LOAN_MS);
     this.#isSpending = true;
     try {
       await work();

@@ -127,7 +127,7 @@ export class PartitionWatch {
     const isSample = [...audit.streams.values()].some(({ slice }) => slice.bits > 0);
     const isTurnOver = owed === undefined && now() - running.beganMs > TURN_MS && (isSample || turn.isContested);
     // An audit that the budget cannot keep up with ends, and the next one begins once enough is saved up.
-    const isBehind = running.isPaused && now() - running.caughtUpMs >= REACH_MS;
+    const isBehind = owed === undefined && running.isPaused && now() - running.caughtUpMs >= REACH_MS;
     if (!running.isPaused) running.caughtUpMs = now();
     const isEnding = isBehind || isTurnOver;
     await this.#store(running, isEnding || audit.checkedUntilMs >= (owed?.toMs ?? Infinity));
@@ -141,7 +141,7 @@ export class PartitionWatch {
   #mayGoOn(): boolean {
     const { budget } = this.#context;
     const isOwed = this.#owedUntilMs > (this.#running?.audit.checkedUntilMs ?? 0);
-    return isOwed ? budget.canBorrow : budget.creditMs > 0;
+    return isOwed ? budget.canBorrowNow : budget.creditMs > 0;
   }
 
   #begin(fromMs: number, turn: Turn): Running {

@@ -4,6 +4,7 @@ import { inTurn } from '@tandem/runtime/time';
 
 import type { Evidence } from '../evidence/evidence.ts';
 import type { Neighbours } from '../evidence/neighbours.ts';
+import { withShownPace } from '../evidence/pace.ts';
 import { type Moment, originOf } from '../moment.ts';
 import type { Emitted } from '../output-view.ts';
 import type { Cohort, Scrape } from '../sent/cohorts.ts';
@@ -15,7 +16,7 @@ import { CohortWriter } from '../write/cohort-writer.ts';
 import type { Emission } from '../write/emission.ts';
 import { Comparison, type Verdict } from './comparison.ts';
 import { leftBehind } from './left-behind.ts';
-import { type Choice, mayHaveOvertaken, type Next, nextScrape, withShownPace } from './next-scrape.ts';
+import { type Choice, mayHaveOvertaken, type Next, nextScrape } from './next-scrape.ts';
 
 /** What the decisions of one moment share. */
 export interface Session {

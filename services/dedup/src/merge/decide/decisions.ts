@@ -53,9 +53,12 @@ export async function decideOn(targets: readonly OpenTarget[], moment: Moment, m
   const filled = new Map<string, number>();
   let { isWaiting, heldSamples, waitingFromMs, held } = NOTHING_WAITS;
   let isPutOff = false;
-  // What becomes of an `up` is evidence for the other series of its scrape.
-  const ordered = targets.toSorted((a, b) => Number(isUpKey(b.key)) - Number(isUpKey(a.key)) || a.key - b.key);
-  for (const target of ordered) {
+  // What becomes of an `up` is evidence for the other series of its scrape. Of those, the stalest go first.
+  const lastMs = ({ key }: OpenTarget): number => view.recent(key)?.lastMs ?? view.situation.nowMs;
+  const ordered = targets
+    .map((target) => ({ target, rank: isUpKey(target.key) ? 0 : lastMs(target) }))
+    .sort((a, b) => a.rank - b.rank || a.target.key - b.target.key);
+  for (const { target } of ordered) {
     const { key } = target;
     if (!target.isLoaded || emission.samples >= maxSamples) {
       isPutOff = true;

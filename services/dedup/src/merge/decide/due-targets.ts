@@ -35,6 +35,7 @@ export async function dueTargets(moment: Moment, evidence: Evidence): Promise<Du
       if (stock.sent.arrivedMs < nowMs - CURRENT_MS) continue;
       const target = view.recent(key);
       if (evidence.isAway || target?.isSilent === true) due.keys.add(key);
+      if (evidence.isAway && target?.hasData === true) continue;
       if (isUpKey(key) && isFilledFrom(stock, key, evidence)) addScrape(due, key, stock, moment);
       else if (target?.hasData !== true || (target.isSilent && view.liveRows(key).length === 0)) {
         const addition =

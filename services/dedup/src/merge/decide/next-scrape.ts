@@ -1,21 +1,14 @@
 // The rule that picks a cohort's next scrape from the copies of all replicas (SPEC.md, "The table"). It is pure.
-import { HOLE_INTERVALS, QUEUES_APART_MS, SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series';
+import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 import type { MergeReason } from '@tandem/records';
 
-import type { Signs } from '../evidence/signs.ts';
-import { type Emitted, medianOf } from '../output-view.ts';
-import { type Copies, type Scrape, settledMs } from '../sent/cohorts.ts';
+import { JITTER, USUAL_SPREAD } from '../evidence/pace.ts';
+import type { Emitted } from '../output-view.ts';
+import { type Scrape, settledMs } from '../sent/cohorts.ts';
 import { dueMs, isBacklog, overtakenMs, type Progress, progressOf, type Situation } from '../situation.ts';
-import { BATCHES_MS, DELIVERY_MS, DISCOVERY_MS, REMOVAL_INTERVALS, SILENCE_MS } from '../waits.ts';
-
-export interface Question {
-  readonly emitted: Emitted;
-  readonly copies: Copies;
-  readonly situation: Situation;
-  readonly signs: Signs;
-  /** By replica: dedup has already taken or rejected its scrapes up to this time in this tick. */
-  readonly refused: ReadonlyMap<string, number>;
-}
+import { BATCHES_MS, DELIVERY_MS, DISCOVERY_MS, SILENCE_MS } from '../waits.ts';
+import { type Facts, hasEndedIt, type Offer, offerOf, type Question } from './offers.ts';
+import { hasTwoInside, isInDoubt, showsSilence, withProven } from './proofs.ts';
 
 export interface Choice {
   readonly replica: string;
@@ -29,27 +22,8 @@ export interface Choice {
  */
 export type Next = Choice | 'wait' | 'orphan' | undefined;
 
-/** The scrape with which one replica could continue a cohort. */
-interface Offer extends Omit<Choice, 'reason'> {
-  /** Whether it has data, and leaves no hole. */
-  readonly fits: boolean;
-}
-
-/** What the rows of the table look at. An offer is absent if its replica has nothing after the last scrape. */
-interface Facts extends Question {
-  readonly elected: Offer | undefined;
-  readonly source: Offer | undefined;
-  /** All offers, the earliest first. */
-  readonly offers: readonly Offer[];
-}
-
 /** A row gives an offer to take or an outcome. With `undefined` it leaves the decision to the next row. */
 type Row = readonly [MergeReason, (facts: Facts) => Offer | 'wait' | 'orphan' | undefined];
-
-/** Another replica's scrape fits even if jitter puts it this share of an interval too late. */
-const JITTER = 0.03;
-/** cAdvisor's timestamps are up to this many of their usual distances apart. */
-const USUAL_SPREAD = 3;
 
 /** The elected replica has the cohort. It loses it only to a standby that proves a miss. */
 const WITH_ELECTED: readonly Row[] = [
@@ -114,194 +88,11 @@ export function mayHaveOvertaken(
   return !(continues && isWhole) && scrape.timeMs > settledMs(scrapes, situation);
 }
 
-/** Completes what the output shows of a cohort's pace with the replicas' own scrapes, which go further back. */
-export function withShownPace(emitted: Emitted, copies: Copies): Emitted {
-  const steps = distancesTo('data', copies);
-  // Where both replicas keep missing scrapes, most distances are multiples of the interval.
-  const shortestMs = steps.reduce((least, stepMs) => Math.min(least, stepMs), Infinity);
-  const isMultiple = (stepMs: number): boolean =>
-    Math.abs(stepMs / shortestMs - Math.round(stepMs / shortestMs)) < 2 * JITTER;
-  const offBeat = steps.filter((stepMs) => !isMultiple(stepMs)).length;
-  // A restart or a reload gives a target another phase, which is one odd distance on each replica.
-  const isSteady = emitted.isSteady && offBeat <= Math.min(copies.size, steps.length / 3);
-  if (emitted.intervalMs > 0) return { ...emitted, isSteady };
-  // Prometheus stamps an end with the time of the scrape that would have come next.
-  if (steps.length === 0) return { ...emitted, intervalMs: medianOf(distancesTo('end', copies)) };
-  return { ...emitted, isSteady, intervalMs: offBeat === 0 ? shortestMs : medianOf(steps) };
-}
-
-function distancesTo(kind: 'data' | 'end', copies: Copies): readonly number[] {
-  const distances = [...copies.values()].flatMap((scrapes) =>
-    scrapes.map((scrape, at) =>
-      (scrape.kind === 'end') === (kind === 'end') ? scrape.timeMs - (scrapes[at - 1]?.timeMs ?? NaN) : NaN,
-    ),
-  );
-  return distances.filter((distanceMs) => distanceMs >= SHORTEST_INTERVAL_MS);
-}
-
 /** Checks whether a cohort's source may never end it, because it is a standby, or was elected and has died. */
 export function mayBeOrphan(emitted: Emitted, { elected }: Situation): boolean {
   const { isRunning, isSteady, source, intervalMs, seenMs, lastMs } = emitted;
   // Prometheus never ends a series with timestamps of its own.
   return isRunning && source !== elected && intervalMs > 0 && isSteady && Math.abs(seenMs - lastMs) <= DELIVERY_MS;
-}
-
-/** Returns a replica's next scrape. One that fits goes before any other, except the source's end of all series. */
-function offerOf(question: Question, replica: string): Offer | undefined {
-  const { emitted, copies, refused } = question;
-  const { lastMs, intervalMs, source, series, isRunning } = emitted;
-  const afterMs = Math.max(lastMs, refused.get(replica) ?? -Infinity);
-  const holeMs = lastMs + (HOLE_INTERVALS + (replica === source ? 0 : JITTER)) * intervalMs;
-  const usable = copies.get(replica)?.filter((one) => one.timeMs > afterMs && isUsable(question, replica, one));
-  const fits = ({ kind, timeMs }: Scrape): boolean => kind === 'data' && !(isRunning && timeMs > holeMs);
-  const ends = ({ kind, samples }: Scrape): boolean => kind === 'end' && replica === source && samples >= series;
-  const first = isRunning ? usable?.find((one) => fits(one) || ends(one)) : undefined;
-  const scrape = first?.kind === 'data' ? first : usable?.[0];
-  return scrape && { replica, scrape, fits: fits(scrape) };
-}
-
-function isUsable({ emitted, copies, situation, signs }: Question, replica: string, scrape: Scrape): boolean {
-  const { kind, timeMs, samples, arrivedMs } = scrape;
-  const { lastMs, seenMs, intervalMs, isRunning, source } = emitted;
-  const delayMs = Math.max(0, seenMs - lastMs);
-  const { reachedMs = -Infinity, silentMs = Infinity } = progressOf(situation, source) ?? {};
-  if (kind === 'end') {
-    // vmagent ends a target again when it removes one whose last scrape has failed.
-    if (!isRunning) return replica === source && replica === situation.elected;
-    // A few markers of another replica may be just one queue's part of a scrape with data.
-    if (replica !== source && samples < emitted.series && silentMs < SILENCE_MS) return false;
-    if (replica === source && replica === situation.elected && signs.report !== 'failing') return true;
-    // vmagent stamps the markers of a failed scrape with its time, which would block a delayed target's next samples.
-    const isOutlived = (other: Scrape): boolean => other.timeMs < timeMs && other.arrivedMs > arrivedMs;
-    if (delayMs <= DELIVERY_MS || timeMs - lastMs <= delayMs / 2) return true;
-    return timeMs <= situation.clockMs - delayMs + DELIVERY_MS && copies.get(replica)?.some(isOutlived) !== true;
-  }
-  if (replica !== situation.elected && signs.isContested(replica, scrape)) return false;
-  if (!isRunning) {
-    // What a replica sent as a standby may be another version of what the output has of that time.
-    const fromMs = situation.electedFromMs - (hasEndedIt({ emitted, copies }, replica) ? QUEUES_APART_MS : 0);
-    if (replica === situation.elected && arrivedMs < fromMs) return false;
-    if (lastMs === -Infinity && timeMs < signs.replacedMs) return false;
-    const before = copies.get(source)?.findLast((one) => one.kind === 'data' && one.timeMs <= lastMs);
-    return replica === source || !(timeMs < (before?.timeMs ?? -Infinity) + intervalMs / 2);
-  }
-  if (replica === source) return true;
-  if (intervalMs > 0) return timeMs >= lastMs + intervalMs / 2;
-  // While the source was still sending, another replica's scrape is just the twin of the last one.
-  return replica === situation.elected && timeMs + delayMs > reachedMs;
-}
-
-/**
- * Checks whether dedup has ended these series by forwarding this replica's stale markers. If dedup has taken a failed
- * scrape from a standby, it also takes the recovery. The series would otherwise look absent while a replica had them.
- */
-function hasEndedIt({ emitted, copies }: Pick<Question, 'emitted' | 'copies'>, replica: string): boolean {
-  const isLast = ({ kind, timeMs }: Scrape): boolean => kind === 'end' && timeMs === emitted.lastMs;
-  return replica === emitted.source && copies.get(replica)?.some(isLast) === true;
-}
-
-/** Leaves out the offers of the standbys that do not show that the elected replica lacks anything. */
-function withProven(facts: Facts): Facts {
-  return { ...facts, offers: facts.offers.filter((offer) => offer === facts.elected || isProven(facts, offer)) };
-}
-
-function isProven(facts: Facts, offer: Offer): boolean {
-  const { emitted, copies, situation, signs, elected } = facts;
-  const { seenMs, intervalMs } = emitted;
-  if (elected === undefined) {
-    if (signs.isAway && signs.report !== 'removed') return situation.clockMs > seenMs + intervalMs;
-    if (signs.report === 'failing') return hasTwoInside(facts, offer);
-    // After an outage of Tandem, the standby's backlog may just have come first.
-    const { reachedMs = -Infinity, silentMs = 0 } = progressOf(situation, situation.elected) ?? {};
-    const isOverdue =
-      (silentMs > SILENCE_MS ? situation.clockMs : reachedMs) > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
-    return (
-      intervalMs > 0 &&
-      isOverdue &&
-      showsSilence(facts, offer) &&
-      (offer.scrape.kind === 'end' || signs.rivalOf(offer.replica) === 'none')
-    );
-  }
-  if (isUsualPause(copies, elected, offer.replica) || isAfterLongerPause(facts, elected, offer)) return false;
-  if (hasTwoInside(facts, offer)) return true;
-  const { kind, timeMs } = elected.scrape;
-  const theirs = copies.get(offer.replica) ?? [];
-  if (!isInDoubt(facts) || signs.report === 'awaited') return false;
-  // A scrape from before the failure may be the last one of a target that has gone.
-  if (kind !== 'data') return theirs.find((scrape) => scrape.timeMs >= timeMs)?.kind === 'data';
-  // Both replicas may have got a longer interval.
-  const isNeighbour = ({ timeMs: otherMs }: Scrape): boolean =>
-    otherMs !== offer.scrape.timeMs && Math.abs(otherMs - offer.scrape.timeMs) <= HOLE_INTERVALS * intervalMs;
-  return !emitted.isSteady || theirs.some(isNeighbour);
-}
-
-/**
- * Replicas with one interval take turns, whatever the timestamps of a series are. So a standby that has two scrapes
- * between two of the elected replica's shows that this one has left out at least one.
- */
-function hasTwoInside(facts: Facts, offer: Offer): boolean {
-  return scrapesInside(facts, offer) >= 2;
-}
-
-function scrapesInside({ emitted, copies, elected }: Facts, { replica }: Offer): number {
-  const untilMs = elected?.scrape.timeMs ?? Infinity;
-  const inside = copies.get(replica)?.filter(({ kind, timeMs }) => {
-    return kind === 'data' && timeMs > emitted.lastMs && timeMs < untilMs;
-  });
-  const isHole = !emitted.isRunning || untilMs - emitted.lastMs > HOLE_INTERVALS * emitted.intervalMs;
-  return isHole ? (inside?.length ?? 0) : 0;
-}
-
-/**
- * Several scrapes can write one series, as their `up`, which then comes in bursts. The pause before a scrape of the
- * elected replica is part of that rhythm if it came a round earlier too, and the standby had no more in that round.
- */
-function isUsualPause(copies: Copies, { replica, scrape: next }: Offer, standby: string): boolean {
-  const timesOf = (name: string): readonly number[] =>
-    (copies.get(name) ?? [])
-      .filter(({ kind, timeMs }) => kind === 'data' && timeMs < next.timeMs)
-      .map(({ timeMs }) => timeMs);
-  const timesMs = timesOf(replica);
-  const pauseMs = next.timeMs - (timesMs.at(-1) ?? NaN);
-  const isAlike = (timeMs: number, at: number): boolean =>
-    Math.abs(timeMs - (timesMs[at - 1] ?? NaN) - pauseMs) <= JITTER * pauseMs;
-  const from = timesMs.findLastIndex(isAlike);
-  const fromMs = timesMs[from] ?? -Infinity;
-  const scrapes = timesMs.length - from;
-  if (next.kind !== 'data' || scrapes < 2 || next.timeMs - fromMs >= 2 * pauseMs) return false;
-  return timesOf(standby).filter((timeMs) => timeMs >= fromMs).length <= scrapes;
-}
-
-/**
- * Suppose that two scrapes share an `up`. The standby writes it 2 s and then 13 s apart, and the elected replica 7 s and
- * 8 s apart. Two of the standby's samples can then lie between two of the elected replica's, although none is missing.
- * In an uneven series, dedup therefore fills no pause that is within the length of the standby's own last pause.
- */
-function isAfterLongerPause({ emitted, copies }: Facts, { scrape: next }: Offer, { replica }: Offer): boolean {
-  if (emitted.isSteady || next.kind !== 'data') return false;
-  const theirs = copies.get(replica) ?? [];
-  const at = theirs.findIndex(({ timeMs }) => timeMs > emitted.lastMs);
-  const pauseMs = (theirs[at]?.timeMs ?? NaN) - (theirs[at - 1]?.timeMs ?? NaN);
-  return next.timeMs - emitted.lastMs <= (1 + JITTER) * pauseMs;
-}
-
-/** Checks whether a standby has continued or ended a cohort that the elected replica has dropped without a word. */
-function showsSilence(facts: Facts, offer: Offer): boolean {
-  if (facts.elected !== undefined || facts.signs.report === 'removed') return false;
-  // An `up` that several scrapes share is uneven, and the standby can have a whole round of them in one pause.
-  const enough = facts.emitted.isSteady ? 2 : USUAL_SPREAD + 1;
-  return scrapesInside(facts, offer) >= enough || facts.copies.get(offer.replica)?.at(-1)?.kind === 'end';
-}
-
-/** Checks whether the elected replica's offer, which does not fit, may be due to a fault of that replica. */
-function isInDoubt({ signs, elected, situation, copies }: Facts): boolean {
-  const { report, hasSuccessor } = signs;
-  if (elected === undefined || elected.scrape.kind === 'poor') return true;
-  if (situation.replicas.every(({ replica }) => isUsualPause(copies, elected, replica))) return false;
-  if (report === 'awaited') return situation.nowMs < elected.scrape.arrivedMs + QUEUES_APART_MS;
-  // A target that lingers is counted twice beside its successor.
-  if (elected.scrape.kind === 'end') return report === 'failing' && !hasSuccessor;
-  return report === 'missed' || report === 'failing' || report === 'supplied';
 }
 
 /** Returns the first offer that fits, unless the source has data that is no later. Moving would gain nothing then. */

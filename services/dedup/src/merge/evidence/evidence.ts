@@ -1,6 +1,6 @@
 // Gathers the signs on which the merge may depart from the elected replica (SPEC.md, "Evidence").
 import { HOLE_INTERVALS } from '@tandem/prometheus/series';
-import { describesScrapes, isUpKey, upKeyOf } from '@tandem/remote-write';
+import { describesScrapes, isUpKey, keysOfScrape, upKeyOf } from '@tandem/remote-write';
 
 import type { Moment } from '../moment.ts';
 import type { Emitted } from '../output-view.ts';
@@ -114,10 +114,8 @@ export class Evidence {
 
   #reportOn(subject: Subject, next: Scrape | undefined, linked: () => readonly number[]): Report {
     const { key, cohort, emitted } = subject;
-    const timestamps = [
-      emitted.lastMs,
-      ...[...cohort.copies.values()].flatMap((all) => all.map(({ timeMs }) => timeMs)),
-    ];
+    const timestamps = [emitted.lastMs];
+    for (const scrapes of cohort.copies.values()) for (const { timeMs } of scrapes) timestamps.push(timeMs);
     const reportOf = (upKey: number): Report => this.reports.since(upKey, emitted.seenMs, timestamps);
     let report: Report = 'none';
     if (!isUpKey(key))
@@ -188,9 +186,29 @@ export class Evidence {
     const adding: string[] = [];
     for (const replica of subject.cohort.copies.keys()) {
       if (replica === this.#moment.elected.replica || subject.neighbours.hasRival(subject.cohort, replica)) continue;
+      if (isUpKey(subject.key) && this.#isInFirstRound(subject, replica)) continue;
       if ((await this.additions.judge(subject.key, replica)) === 'allowed') adding.push(replica);
     }
     return adding;
+  }
+
+  /**
+   * Two samples of an `up` that two scrapes share are one round, in which the elected replica need not have had its turn.
+   * The scraped series show that: they are in several cohorts, of which the standby has repeated none.
+   */
+  #isInFirstRound({ key, cohort }: Subject, standby: string): boolean {
+    const { view, open } = this.#moment;
+    const [scrapedKey = key] = keysOfScrape(key);
+    const cohorts =
+      open.all
+        .get(scrapedKey)
+        ?.cohorts(view)
+        .filter(({ copies }) => copies.has(standby)) ?? [];
+    const isRepeated = ({ copies }: Cohort): boolean =>
+      (copies.get(standby)?.[1]?.arrivedMs ?? Infinity) <= view.situation.nowMs - BATCHES_MS;
+    return (
+      cohorts.length >= (cohort.copies.get(standby)?.length ?? 0) && cohorts.length > 1 && !cohorts.some(isRepeated)
+    );
   }
 
   async #isScraped(key: number): Promise<boolean> {

@@ -2,6 +2,10 @@ import type { Part } from './part.ts';
 import type { Piece } from './piece.ts';
 import { rowNumbersFor } from './row-numbers.ts';
 
+/** This buffer spares an allocation for all but the largest cohorts. */
+const USUAL_SAMPLES = 32_768;
+const USUAL_LINKS = new Int32Array(2 * USUAL_SAMPLES);
+
 export interface SeriesVisitor {
   /** Gets a sample by the index of its part, and by its own in that part's piece. */
   sample(part: number, piece: Piece, at: number): void;
@@ -13,8 +17,9 @@ export interface SeriesVisitor {
 export function forEachSeries(parts: readonly Part[], visitor: SeriesVisitor): void {
   // The samples are numbered from 1, and each names the next of its series.
   const size = parts.reduce((sum, { length }) => sum + length, 1);
-  const next = new Int32Array(size);
-  const partOf = new Int32Array(size);
+  const links = size <= USUAL_SAMPLES ? USUAL_LINKS.fill(0, 0, size) : new Int32Array(2 * size);
+  const next = links.subarray(0, size);
+  const partOf = links.subarray(size);
   const newestOfRow = rowNumbersFor(parts);
   const starts: number[] = [];
   const rows: number[] = [];

@@ -1,0 +1,103 @@
+// Finds the scrape with which each replica could continue a cohort. It is pure.
+import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
+
+import { JITTER } from '../evidence/pace.ts';
+import type { Signs } from '../evidence/signs.ts';
+import type { Emitted } from '../output-view.ts';
+import type { Copies, Scrape } from '../sent/cohorts.ts';
+import { progressOf, type Situation } from '../situation.ts';
+import { DELIVERY_MS, SILENCE_MS } from '../waits.ts';
+
+export interface Question {
+  readonly emitted: Emitted;
+  readonly copies: Copies;
+  readonly situation: Situation;
+  readonly signs: Signs;
+  /** By replica: dedup has already taken or rejected its scrapes up to this time in this tick. */
+  readonly refused: ReadonlyMap<string, number>;
+}
+
+/** The scrape with which one replica could continue a cohort. */
+export interface Offer {
+  readonly replica: string;
+  readonly scrape: Scrape;
+  /** Whether it has data, and leaves no hole. */
+  readonly fits: boolean;
+}
+
+/** What the rows of the table look at. An offer is absent if its replica has nothing after the last scrape. */
+export interface Facts extends Question {
+  readonly elected: Offer | undefined;
+  readonly source: Offer | undefined;
+  /** All offers, the earliest first. */
+  readonly offers: readonly Offer[];
+}
+
+/** Returns a replica's next scrape. One that fits goes before any other, except the source's end of all series. */
+export function offerOf(question: Question, replica: string): Offer | undefined {
+  const { emitted, copies, refused } = question;
+  const { lastMs, intervalMs, source, series, isRunning } = emitted;
+  const afterMs = Math.max(lastMs, refused.get(replica) ?? -Infinity);
+  const holeMs = lastMs + (HOLE_INTERVALS + (replica === source ? 0 : JITTER)) * intervalMs;
+  const usable = copies.get(replica)?.filter((one) => one.timeMs > afterMs && isUsable(question, replica, one));
+  const fits = ({ kind, timeMs }: Scrape): boolean => kind === 'data' && !(isRunning && timeMs > holeMs);
+  const ends = ({ kind, samples }: Scrape): boolean => kind === 'end' && replica === source && samples >= series;
+  const first = isRunning ? usable?.find((one) => fits(one) || ends(one)) : undefined;
+  const scrape = first?.kind === 'data' ? first : usable?.[0];
+  return scrape && { replica, scrape, fits: fits(scrape) };
+}
+
+function isUsable(question: Question, replica: string, scrape: Scrape): boolean {
+  const { emitted, situation, signs } = question;
+  if (scrape.kind === 'end') return mayEnd(question, replica, scrape);
+  const follows = emitted.isRunning ? mayContinue(question, replica, scrape) : mayStart(question, replica, scrape);
+  return follows && (replica === situation.elected || !signs.isContested(replica, scrape));
+}
+
+function mayEnd(question: Question, replica: string, end: Scrape): boolean {
+  const { emitted, situation, signs } = question;
+  const isOwn = replica === emitted.source && replica === situation.elected;
+  // vmagent ends a target again when it removes one whose last scrape has failed.
+  if (!emitted.isRunning) return isOwn;
+  // A few markers of another replica may be just one queue's part of a scrape with data.
+  const isSourceSending = (progressOf(situation, emitted.source)?.silentMs ?? Infinity) < SILENCE_MS;
+  if (replica !== emitted.source && end.samples < emitted.series && isSourceSending) return false;
+  return (isOwn && signs.report !== 'failing') || !isAheadOfSamples(question, replica, end);
+}
+
+/** vmagent stamps the markers of a failed scrape with its time, which would block a delayed target's next samples. */
+function isAheadOfSamples({ emitted, copies, situation }: Question, replica: string, end: Scrape): boolean {
+  const delayMs = emitted.seenMs - emitted.lastMs;
+  if (delayMs <= DELIVERY_MS || end.timeMs - emitted.lastMs <= delayMs / 2) return false;
+  const outlives = (other: Scrape): boolean => other.timeMs < end.timeMs && other.arrivedMs > end.arrivedMs;
+  return end.timeMs > situation.clockMs - delayMs + DELIVERY_MS || copies.get(replica)?.some(outlives) === true;
+}
+
+function mayStart(question: Question, replica: string, { timeMs, arrivedMs }: Scrape): boolean {
+  const { emitted, copies, situation, signs } = question;
+  const { lastMs, intervalMs, source } = emitted;
+  // What a replica sent as a standby may be another version of what the output has of that time.
+  const fromMs = situation.electedFromMs - (hasEndedIt(question, replica) ? QUEUES_APART_MS : 0);
+  if (replica === situation.elected && arrivedMs < fromMs) return false;
+  if (lastMs === -Infinity && timeMs < signs.replacedMs) return false;
+  const before = copies.get(source)?.findLast((one) => one.kind === 'data' && one.timeMs <= lastMs);
+  return replica === source || !(timeMs < (before?.timeMs ?? -Infinity) + intervalMs / 2);
+}
+
+function mayContinue({ emitted, situation }: Question, replica: string, { timeMs }: Scrape): boolean {
+  const { lastMs, seenMs, intervalMs, source } = emitted;
+  if (replica === source) return true;
+  if (intervalMs > 0) return timeMs >= lastMs + intervalMs / 2;
+  // While the source was still sending, another replica's scrape is just the twin of the last one.
+  const reachedMs = progressOf(situation, source)?.reachedMs ?? -Infinity;
+  return replica === situation.elected && timeMs + Math.max(0, seenMs - lastMs) > reachedMs;
+}
+
+/**
+ * Checks whether dedup has ended these series by forwarding this replica's stale markers. If dedup has taken a failed
+ * scrape from a standby, it also takes the recovery. The series would otherwise look absent while a replica had them.
+ */
+export function hasEndedIt({ emitted, copies }: Pick<Question, 'emitted' | 'copies'>, replica: string): boolean {
+  const isLast = ({ kind, timeMs }: Scrape): boolean => kind === 'end' && timeMs === emitted.lastMs;
+  return replica === emitted.source && copies.get(replica)?.some(isLast) === true;
+}

@@ -1,0 +1,112 @@
+// Tells whether a standby's offer proves that the elected replica lacks something. It is pure.
+import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
+
+import { JITTER, USUAL_SPREAD } from '../evidence/pace.ts';
+import type { Copies, Scrape } from '../sent/cohorts.ts';
+import { dueMs, progressOf } from '../situation.ts';
+import { REMOVAL_INTERVALS, SILENCE_MS } from '../waits.ts';
+import type { Facts, Offer } from './offers.ts';
+
+/** Leaves out the offers of the standbys that do not show that the elected replica lacks anything. */
+export function withProven(facts: Facts): Facts {
+  return { ...facts, offers: facts.offers.filter((offer) => offer === facts.elected || isProven(facts, offer)) };
+}
+
+function isProven(facts: Facts, offer: Offer): boolean {
+  const { emitted, copies, situation, signs, elected } = facts;
+  const { seenMs, intervalMs } = emitted;
+  if (elected === undefined) {
+    if (signs.isAway && signs.report !== 'removed') return situation.clockMs > seenMs + intervalMs;
+    if (signs.report === 'failing') return hasTwoInside(facts, offer);
+    // After an outage of Tandem, the standby's backlog may just have come first.
+    const { reachedMs = -Infinity, silentMs = 0 } = progressOf(situation, situation.elected) ?? {};
+    const isOverdue =
+      (silentMs > SILENCE_MS ? situation.clockMs : reachedMs) > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
+    return (
+      intervalMs > 0 &&
+      isOverdue &&
+      showsSilence(facts, offer) &&
+      (offer.scrape.kind === 'end' || signs.rivalOf(offer.replica) === 'none')
+    );
+  }
+  if (isUsualPause(copies, elected, offer.replica) || isAfterLongerPause(facts, elected, offer)) return false;
+  if (hasTwoInside(facts, offer)) return true;
+  const { kind, timeMs } = elected.scrape;
+  const theirs = copies.get(offer.replica) ?? [];
+  if (!isInDoubt(facts) || signs.report === 'awaited') return false;
+  // A scrape from before the failure may be the last one of a target that has gone.
+  if (kind !== 'data') return theirs.find((scrape) => scrape.timeMs >= timeMs)?.kind === 'data';
+  // Both replicas may have got a longer interval.
+  const isNeighbour = ({ timeMs: otherMs }: Scrape): boolean =>
+    otherMs !== offer.scrape.timeMs && Math.abs(otherMs - offer.scrape.timeMs) <= HOLE_INTERVALS * intervalMs;
+  return !emitted.isSteady || theirs.some(isNeighbour);
+}
+
+/**
+ * Replicas with one interval take turns, whatever the timestamps of a series are. So a standby that has two scrapes
+ * between two of the elected replica's shows that this one has left out at least one.
+ */
+export function hasTwoInside(facts: Facts, offer: Offer): boolean {
+  return scrapesInside(facts, offer) >= 2;
+}
+
+function scrapesInside({ emitted, copies, elected }: Facts, { replica }: Offer): number {
+  const untilMs = elected?.scrape.timeMs ?? Infinity;
+  const inside = copies.get(replica)?.filter(({ kind, timeMs }) => {
+    return kind === 'data' && timeMs > emitted.lastMs && timeMs < untilMs;
+  });
+  const isHole = !emitted.isRunning || untilMs - emitted.lastMs > HOLE_INTERVALS * emitted.intervalMs;
+  return isHole ? (inside?.length ?? 0) : 0;
+}
+
+/**
+ * Several scrapes can write one series, as their `up`, which then comes in bursts. The pause before a scrape of the
+ * elected replica is part of that rhythm if it came a round earlier too, and the standby had no more in that round.
+ */
+function isUsualPause(copies: Copies, { replica, scrape: next }: Offer, standby: string): boolean {
+  const timesOf = (name: string): readonly number[] =>
+    (copies.get(name) ?? [])
+      .filter(({ kind, timeMs }) => kind === 'data' && timeMs < next.timeMs)
+      .map(({ timeMs }) => timeMs);
+  const timesMs = timesOf(replica);
+  const pauseMs = next.timeMs - (timesMs.at(-1) ?? NaN);
+  const isAlike = (timeMs: number, at: number): boolean =>
+    Math.abs(timeMs - (timesMs[at - 1] ?? NaN) - pauseMs) <= JITTER * pauseMs;
+  const from = timesMs.findLastIndex(isAlike);
+  const fromMs = timesMs[from] ?? -Infinity;
+  const scrapes = timesMs.length - from;
+  if (next.kind !== 'data' || scrapes < 2 || next.timeMs - fromMs >= 2 * pauseMs) return false;
+  return timesOf(standby).filter((timeMs) => timeMs >= fromMs).length <= scrapes;
+}
+
+/**
+ * Suppose that two scrapes share an `up`. The standby writes it 2 s and then 13 s apart, and the elected replica 7 s and
+ * 8 s apart. Two of the standby's samples can then lie between two of the elected replica's, although none is missing.
+ * In an uneven series, dedup therefore fills no pause that is within the length of the standby's own last pause.
+ */
+function isAfterLongerPause({ emitted, copies }: Facts, { scrape: next }: Offer, { replica }: Offer): boolean {
+  if (emitted.isSteady || next.kind !== 'data') return false;
+  const theirs = copies.get(replica) ?? [];
+  const at = theirs.findIndex(({ timeMs }) => timeMs > emitted.lastMs);
+  const pauseMs = (theirs[at]?.timeMs ?? NaN) - (theirs[at - 1]?.timeMs ?? NaN);
+  return next.timeMs - emitted.lastMs <= (1 + JITTER) * pauseMs;
+}
+
+/** Checks whether a standby has continued or ended a cohort that the elected replica has dropped without a word. */
+export function showsSilence(facts: Facts, offer: Offer): boolean {
+  if (facts.elected !== undefined || facts.signs.report === 'removed') return false;
+  // An `up` that several scrapes share is uneven, and the standby can have a whole round of them in one pause.
+  const enough = facts.emitted.isSteady ? 2 : USUAL_SPREAD + 1;
+  return scrapesInside(facts, offer) >= enough || facts.copies.get(offer.replica)?.at(-1)?.kind === 'end';
+}
+
+/** Checks whether the elected replica's offer, which does not fit, may be due to a fault of that replica. */
+export function isInDoubt({ signs, elected, situation, copies }: Facts): boolean {
+  const { report, hasSuccessor } = signs;
+  if (elected === undefined || elected.scrape.kind === 'poor') return true;
+  if (situation.replicas.every(({ replica }) => isUsualPause(copies, elected, replica))) return false;
+  if (report === 'awaited') return situation.nowMs < elected.scrape.arrivedMs + QUEUES_APART_MS;
+  // A target that lingers is counted twice beside its successor.
+  if (elected.scrape.kind === 'end') return report === 'failing' && !hasSuccessor;
+  return report === 'missed' || report === 'failing' || report === 'supplied';
+}

@@ -1,0 +1,40 @@
+// Reads a cohort's interval from the scrapes of its replicas. It is pure.
+import { SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series';
+
+import { type Emitted, medianOf } from '../output-view.ts';
+import type { Copies } from '../sent/cohorts.ts';
+
+/** Another replica's scrape fits even if jitter puts it this share of an interval too late. */
+export const JITTER = 0.03;
+/** cAdvisor's timestamps are up to this many of their usual distances apart. */
+export const USUAL_SPREAD = 3;
+
+/** Completes what the output shows of a cohort's pace with the replicas' own scrapes, which go further back. */
+export function withShownPace(emitted: Emitted, copies: Copies): Emitted {
+  const steps = distancesTo('data', copies);
+  // Where both replicas keep missing scrapes, most distances are multiples of the interval.
+  const shortestMs = steps.reduce((least, stepMs) => Math.min(least, stepMs), Infinity);
+  const isMultiple = (stepMs: number): boolean =>
+    Math.abs(stepMs / shortestMs - Math.round(stepMs / shortestMs)) < 2 * JITTER;
+  const offBeat = steps.filter((stepMs) => !isMultiple(stepMs)).length;
+  // A restart or a reload gives a target another phase, which is one odd distance on each replica.
+  const isSteady = emitted.isSteady && offBeat <= Math.min(copies.size, steps.length / 3);
+  if (emitted.intervalMs > 0) return { ...emitted, isSteady };
+  // Prometheus stamps an end with the time of the scrape that would have come next.
+  if (steps.length === 0) return { ...emitted, intervalMs: medianOf(distancesTo('end', copies)) };
+  return { ...emitted, isSteady, intervalMs: offBeat === 0 ? shortestMs : medianOf(steps) };
+}
+
+function distancesTo(kind: 'data' | 'end', copies: Copies): readonly number[] {
+  const distances: number[] = [];
+  for (const scrapes of copies.values()) {
+    let beforeMs = NaN;
+    for (const scrape of scrapes) {
+      const distanceMs = scrape.timeMs - beforeMs;
+      if ((scrape.kind === 'end') === (kind === 'end') && distanceMs >= SHORTEST_INTERVAL_MS)
+        distances.push(distanceMs);
+      beforeMs = scrape.timeMs;
+    }
+  }
+  return distances;
+}

@@ -1,0 +1,161 @@
+// What the events of a bad day cost, in counts that do not depend on the machine. `bench -- events` has the times.
+import { setMaxListeners } from 'node:events';
+
+import { describe, expect, test } from '@jest/globals';
+import { createMetrics } from '@tandem/runtime/telemetry';
+
+import { MERGE_LIMITS } from '../../src/merge-budget.ts';
+import type { MergeLimits } from '../../src/settings/settings.ts';
+import { type Delivery, deliveryOf, type Fleet, fleetRecords } from '../play/fleet.ts';
+import { createInstance, SETTINGS, T0, TOPICS, waitFor } from '../support/pipeline.ts';
+import { ScriptedLeases } from '../support/scripted-leases.ts';
+import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
+
+// The simulated log adds an abort listener for each wait.
+setMaxListeners(0);
+
+const EVENT_AT = 200;
+/** The log grows by this many seconds at a time, and the metrics are read after each step. */
+const STEP = 4;
+const SERIES = 1200;
+
+const HEALTHY: Fleet = {
+  seconds: 300,
+  clusters: 1,
+  pods: 24,
+  series: 50,
+  batch: 120,
+  shards: 1,
+  fate: () => 'scraped',
+};
+const isBetween = (at: number, from: number, until = Infinity): boolean =>
+  at > EVENT_AT + from && at < EVENT_AT + until;
+const FAILOVER: Fleet = {
+  ...HEALTHY,
+  fate: (replica, _, at) => (replica === 'a' && at > EVENT_AT ? 'stopped' : 'scraped'),
+};
+
+interface Cost {
+  readonly delivery: Delivery;
+  /** The bytes that were read again, as the seconds in which the healthy pairs send that many. */
+  readonly rereadSeconds: number;
+  /** The greatest value of each metric. */
+  readonly peakOf: (metric: string) => number;
+  /** The most samples that one tick or record has emitted after they had waited. */
+  readonly burst: number;
+  readonly degraded: readonly string[];
+}
+
+/** @param restartsAt the times at which another instance takes over, which are multiples of the step */
+async function costOf(
+  fleet: Fleet,
+  limits: Partial<MergeLimits> = {},
+  restartsAt: readonly number[] = [],
+): Promise<Cost> {
+  const records = fleetRecords(fleet);
+  const between = (from: number, until: number): readonly TestRecord[] =>
+    records.filter(({ timestampMs }) => timestampMs >= T0 + 1000 * from && timestampMs < T0 + 1000 * until);
+  const storage = new SimulatedStorage();
+  const settings = { ...SETTINGS, replayWindowMs: 120_000, mergeLimits: { ...MERGE_LIMITS, ...limits } };
+  const pages: string[] = [];
+  const degraded: string[] = [];
+  let at = 0;
+  for (const until of [...restartsAt, fleet.seconds]) {
+    const log = new SimulatedLog(storage);
+    const metrics = createMetrics({ version: 'test', processMetrics: false });
+    const service = createInstance({ log, leases: new ScriptedLeases(), settings, metrics });
+    await service.start(new AbortController().signal);
+    for (; at < until; at += STEP) {
+      storage.append(TOPICS.samples, 0, between(at, at + STEP));
+      await waitFor(() => log.errors.length > 0 || storage.drained(TOPICS.samples), 'the records to be committed');
+      expect(log.errors).toEqual([]);
+      if (at >= EVENT_AT) pages.push(await metrics.render());
+    }
+    degraded.push(...service.status().degraded);
+    await service.stop();
+  }
+  const peakOf = (metric: string): number =>
+    Math.max(...pages.map((page) => Number(new RegExp(`^tandem_dedup_${metric} (.*)`, 'mu').exec(page)?.[1])));
+  const bytesPerSecond = between(100, 160).reduce((sum, { value }) => sum + (value?.length ?? 0), 0) / 60;
+  const rereadSeconds = peakOf('reread_bytes_total') / bytesPerSecond;
+  return { delivery: deliveryOf(storage, fleet), rereadSeconds, peakOf, burst: burstOf(storage), degraded };
+}
+
+function burstOf(storage: SimulatedStorage): number {
+  const byCause = new Map<string, number>();
+  for (const { fill, samples } of storage.records(TOPICS.deduped).map(({ headers }) => headers)) {
+    if (fill !== undefined) byCause.set(fill, (byCause.get(fill) ?? 0) + Number(samples));
+  }
+  return Math.max(0, ...byCause.values());
+}
+
+const WHOLE: Delivery = { gaps: 0, doubles: 0, current: SERIES };
+
+test.each<[string, Partial<Fleet>, number]>([
+  ['the elected replica dies', FAILOVER, SERIES],
+  ['the elected replica dies, and both have three queues', { ...FAILOVER, shards: 3, batch: 60 }, SERIES],
+  ['one replica of each of six clusters dies', { ...FAILOVER, clusters: 6, pods: 10, series: 20, batch: 40 }, SERIES],
+  [
+    'the replicas restart one after the other',
+    {
+      fate: (replica, _, at) =>
+        (replica === 'a' ? isBetween(at, 0, 20) : isBetween(at, 60, 68)) ? 'stopped' : 'scraped',
+    },
+    SERIES,
+  ],
+  ['a third of the pods fail', { fate: (_, pod, at) => (pod % 3 === 0 && at > EVENT_AT ? 'failed' : 'scraped') }, 808],
+  [
+    'all pods are replaced',
+    { pods: 48, fate: (_, pod, at) => (pod < 24 === isBetween(at, pod % 24) ? 'absent' : 'scraped') },
+    SERIES,
+  ],
+])('if %s, dedup reads little again, and holds a few samples of each series', async (_, event, current) => {
+  const { delivery, rereadSeconds, peakOf } = await costOf({ ...HEALTHY, ...event });
+  expect(delivery).toEqual({ ...WHOLE, current });
+  expect(rereadSeconds).toBeLessThan(200);
+  expect(peakOf('merge_held_samples')).toBeLessThan(12 * SERIES);
+});
+
+test('a restart reads the log as often for six clusters as for one', async () => {
+  const one = await costOf(HEALTHY, {}, [EVENT_AT]);
+  const six = await costOf({ ...HEALTHY, clusters: 6, pods: 10, series: 20, batch: 40 }, {}, [EVENT_AT]);
+  expect(six.delivery).toEqual(WHOLE);
+  expect(Math.max(one.rereadSeconds, six.rereadSeconds)).toBeLessThan(2.5 * EVENT_AT);
+});
+
+test('what a failover owes is spread over several ticks', async () => {
+  const { delivery, burst } = await costOf({ ...FAILOVER, batch: 40 }, { tickSamples: 50 });
+  expect(delivery).toEqual(WHOLE);
+  expect(burst).toBeLessThan(SERIES / 3);
+});
+
+describe.each([
+  ['in one instance', []],
+  ['with a restart every 12 s', [212, 224, 236, 248, 260, 272]],
+])('a failover over the budget, %s,', (_, restartsAt) => {
+  test('lets the targets take turns, and leaves no gap', async () => {
+    const { delivery, peakOf, degraded } = await costOf(
+      FAILOVER,
+      { streamBytes: 120_000, seriesBytes: 0, sharedBytes: 0 },
+      restartsAt,
+    );
+    expect(delivery).toEqual(WHOLE);
+    expect(peakOf('merge_queued_targets')).toBeGreaterThan(0);
+    expect(peakOf('merge_held_samples')).toBeLessThan(5 * SERIES);
+    expect(degraded).toEqual([]);
+  });
+
+  test('goes on the plain way if no target fits, and says so', async () => {
+    const { delivery, peakOf, degraded } = await costOf(
+      FAILOVER,
+      { streamBytes: 0, seriesBytes: 0, sharedBytes: 0, tickSamples: 50 },
+      restartsAt,
+    );
+    expect(delivery).toEqual({ ...WHOLE, gaps: SERIES });
+    expect(peakOf('merge_held_samples')).toBe(0);
+    expect(peakOf('unmerged_samples_total')).toBeGreaterThan(0);
+    expect(degraded).toContain(
+      'cluster "c0" of tenant "t" may have gaps, because its merge was over its memory budget',
+    );
+  });
+});
