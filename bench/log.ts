@@ -15,6 +15,10 @@ const TENANT = 'anonymous';
 
 type BodyContent = Required<Pick<SamplesHeaders, 'pair' | 'protocol' | 'samples' | 'span'>>;
 
+export function partitionOfCluster(cluster: string): number {
+  return partitionOf(clusterKey(TENANT, cluster), PARTITIONS);
+}
+
 /** Builds the record that ingest would write for a body received at the time of its newest sample. */
 export function samplesRecord(value: Uint8Array, content: BodyContent): OutgoingRecord {
   const key = clusterKey(TENANT, content.pair.cluster);

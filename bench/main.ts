@@ -9,6 +9,8 @@ import { benchAlerting } from './alerting/benchmark.ts';
 import { benchAlerts } from './alerts/benchmark.ts';
 import { benchDedup, benchDedupAgainst } from './dedup/benchmark.ts';
 import { benchEmail } from './email/benchmark.ts';
+import { benchEvents, EVENT_SUBJECTS, SERIES_PER_SHARD } from './events/benchmark.ts';
+import { EVENT_IDS } from './events/events.ts';
 import { benchHistory } from './history/benchmark.ts';
 import { benchIngest } from './ingest/cost.ts';
 import { benchGrowth } from './ingest/growth.ts';
@@ -47,6 +49,8 @@ const SERIES = '100000,1000000';
 const CLUSTERS = '1,10,100';
 const INSTANCES = '1,2,4';
 const SCALE_OUT = { series: 1_000_000, clusters: 200, warmUpSeconds: 180, seconds: 60 };
+/** Dedup reads up to six minutes of the log again, so the warm-up writes that much. */
+const EVENTS = { series: '500000', clusters: 100, warmUpSeconds: 360, seconds: 75 };
 const PACED = {
   series: `0,${SERIES},10000000`,
   subjects: 'tandem-kafka,tandem-embedded,vmagent-zstd',
@@ -58,6 +62,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   all      the main parts of paced, start, path and alerts; writes docs/contribute/benchmarks.md,
            or with any flag but --against results/benchmarks.md
   paced    CPU, memory, bytes and delay of tandem up at the pace of real senders, compared with vmagent
+  events   memory, CPU, delay and gaps in failovers, restarts and outages, compared with vmagent
   path     CPU and memory of a saturated tandem up from HA pairs to a store, compared with vmagent
   scale    CPU of a saturated tandem up with ten times the series, clusters, tenants or churn
   scale-out CPU and the busiest instance's share, with 1, 2 and 4 instances of each service on Kafka
@@ -99,6 +104,17 @@ These flags change what is measured. Lists are comma-separated:
   --instances  instance counts of scale-out (default ${INSTANCES}), which takes one count of series and one of
                clusters (default ${SCALE_OUT.series} and ${SCALE_OUT.clusters})
   --against    the path of another build's tandem command, to compare in all, aggregates, alerting, dedup and paced
+
+events takes --against and these flags:
+  --events       ${EVENT_IDS.slice(0, 5).join(', ')},
+                 ${EVENT_IDS.slice(5).join(', ')} (default all)
+  --subjects     ${EVENT_SUBJECTS.join(', ')} (default all, side by side)
+  --series       series counts per replica (default ${EVENTS.series})
+  --warm-up      seconds before the healthy minute, over 30 (default ${EVENTS.warmUpSeconds})
+  --seconds      seconds for which it measures after an event's last step (default ${EVENTS.seconds})
+  --memory-limit MiB above which Tandem is killed, to start again after 10 s (default none)
+  --clusters     the pairs that share the series in many-die (default ${EVENTS.clusters})
+  --shards       remote-write shards of a replica (default one for every ${SERIES_PER_SHARD} series)
 `;
 
 const { values, positionals } = parseArgs({
@@ -123,6 +139,9 @@ const { values, positionals } = parseArgs({
     clusters: { type: 'string' },
     partitions: { type: 'string' },
     instances: { type: 'string', default: INSTANCES },
+    events: { type: 'string' },
+    shards: { type: 'string' },
+    'memory-limit': { type: 'string' },
     slos: { type: 'string' },
   },
 });
@@ -140,7 +159,7 @@ const loads = chosen(values.loads, LOADS);
 const variants = values.variants === undefined ? [] : chosen(values.variants, VARIANT_IDS);
 const threads = values.threads === undefined ? undefined : numbers(values.threads);
 const against = values.against === undefined ? undefined : resolve(values.against);
-const subjects = chosen(values.subjects ?? defaults?.subjects, SUBJECTS);
+const subjects = chosen(values.subjects ?? defaults?.subjects, SUBJECTS) ?? [];
 const workloads = chosen(
   values.workloads,
   WORKLOADS.map(({ id }) => id),
@@ -154,6 +173,10 @@ const parts = chosen(values.parts ?? (isPart ? 'cost' : undefined), PARTS);
 const slos = Number(values.slos ?? SLOS);
 const rollupParts = chosen(values.parts ?? (values.slos === undefined ? undefined : 'slo'), ROLLUP_PARTS);
 const pageParts = chosen(values.parts, PAGE_PARTS);
+const events = chosen(values.events, EVENT_IDS);
+const eventSubjects = chosen(values.subjects, EVENT_SUBJECTS) ?? [];
+const [shards] = numbers(values.shards);
+const [limitMib] = numbers(values['memory-limit']);
 
 if (
   positionals.length !== 1 ||
@@ -173,10 +196,21 @@ if (
   !routes ||
   !isPositive(slos) ||
   !(name === 'all' ? pageParts : name === 'rollup' ? rollupParts : parts) ||
-  !subjects ||
+  (name === 'events' ? eventSubjects : subjects).length === 0 ||
+  !events ||
+  !isPositive(shards ?? 1) ||
+  !isPositive(limitMib ?? 1) ||
   !workloads
 ) {
   fail(USAGE);
+} else if (name === 'events') {
+  const load = {
+    series: numbers(values.series ?? EVENTS.series),
+    clusters: numbers(values.clusters)[0] ?? EVENTS.clusters,
+    warmUpSeconds: warmUpSeconds ?? EVENTS.warmUpSeconds,
+    seconds: seconds ?? EVENTS.seconds,
+  };
+  await show(await benchEvents({ ...load, events, subjects: eventSubjects, shards, limitMib, against, report }));
 } else if (name === 'all') {
   const isTrial = process.argv.slice(3).some((flag) => !flag.startsWith('--against='));
   await benchPage({

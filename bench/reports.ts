@@ -6,6 +6,7 @@ import { type AlertingResult, renderAlerting } from './alerting/benchmark.ts';
 import { type AlertsResult, renderAlerts } from './alerts/benchmark.ts';
 import { type DedupResult, renderDedup } from './dedup/benchmark.ts';
 import { type EmailResult, renderEmail } from './email/benchmark.ts';
+import { type EventsResult, renderEvents } from './events/report.ts';
 import { type HistoryResult, renderHistory } from './history/benchmark.ts';
 import { type IngestResult, renderIngest } from './ingest/cost.ts';
 import { type IngestGrowthResult, renderIngestGrowth } from './ingest/growth.ts';
@@ -24,6 +25,7 @@ import { renderStart, type StartResult } from './start/benchmark.ts';
 
 interface Results {
   readonly paced: PacedResult;
+  readonly events: EventsResult;
   readonly path: PathResult;
   readonly scale: ScaleResult;
   readonly 'scale-out': ScaleOutResult;
@@ -47,6 +49,7 @@ interface Results {
 
 const REPORTS: { [Name in keyof Results]: [title: string, render: (result: Results[Name]) => readonly string[]] } = {
   paced: ["At a sender's pace", renderPaced],
+  events: ['Events', renderEvents],
   path: ['From pair to store', renderPath],
   scale: ['Ten times the size', renderScale],
   'scale-out': ['Scaling out', renderScaleOut],

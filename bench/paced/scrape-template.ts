@@ -10,16 +10,30 @@ export interface Identity {
 }
 
 const DIGITS = 5;
+const CLUSTER_PREFIX = 'prod-eu-';
 const STALE_MARKER = 0x7f_f0_00_00_00_00_00_02n;
 /** A series of the template ends with its one sample: the value, a tag, and a timestamp of six bytes. */
 const TIME_BYTES = 6;
 const VALUE_FROM_END = 8 + 1 + TIME_BYTES;
 
+function digitsOf(number: number): string {
+  return (number % 36 ** DIGITS).toString(36).padStart(DIGITS, '0');
+}
+
+export function clusterName(cluster: number): string {
+  return CLUSTER_PREFIX + digitsOf(cluster);
+}
+
+/** Reads the number in the name of a cluster, a replica or a pod. */
+export function numberIn(name: string): number {
+  return Number.parseInt(name.slice(-DIGITS), 36);
+}
+
 /** The labels that the Prometheus Operator gives a pod's series. The digits after a name are overwritten. */
 function targetLabels(job: string): Readonly<Record<string, string>> {
   return {
     __replica__: 'prometheus-k8s-replica',
-    cluster: 'prod-eu-cluster',
+    cluster: `${CLUSTER_PREFIX}cluster`,
     prometheus: 'monitoring/k8s',
     job,
     service: job,
@@ -56,6 +70,10 @@ function reportOf({ series }: Recording): readonly RecordedSeries[] {
 
 /** One scrape of an exporter as remote write 1.0, whose target, time and values can be overwritten. */
 export class ScrapeTemplate {
+  /** A view of each series, which changes with the template. */
+  readonly messages: readonly Buffer[];
+  /** The place of `up`, which the other report series follow. */
+  readonly reportFrom: number;
   readonly #bytes: Buffer;
   readonly #series: readonly RecordedSeries[];
   /** Where each series begins, and the last one ends. */
@@ -76,6 +94,8 @@ export class ScrapeTemplate {
     });
     for (const { length } of messages) this.#starts.push((this.#starts.at(-1) ?? 0) + length);
     this.#bytes = Buffer.concat(messages);
+    this.messages = messages.map((_, index) => this.#bytes.subarray(this.#starts[index], this.#starts[index + 1]));
+    this.reportFrom = recording.series.length;
     for (const key of Object.keys(marks) as (keyof Identity)[]) {
       const next = (from: number): number => this.#bytes.indexOf(marks[key], from);
       for (let at = next(0); at !== -1; at = next(at + DIGITS)) this.#digitsAt[key].push(at);
@@ -90,7 +110,7 @@ export class ScrapeTemplate {
   set(identity: Identity, timestampMs: number, age: number | 'stale'): void {
     const bytes = this.#bytes;
     for (const key of Object.keys(identity) as (keyof Identity)[]) {
-      const digits = Buffer.from((identity[key] % 36 ** DIGITS).toString(36).padStart(DIGITS, '0'));
+      const digits = Buffer.from(digitsOf(identity[key]));
       for (const at of this.#digitsAt[key]) for (let i = 0; i < DIGITS; i++) bytes[at + i] = digits[i] ?? 0;
     }
     const time = encode('v1', [{ labels: [], samples: [{ value: 1, timestampMs }] }]).subarray(-TIME_BYTES);
@@ -102,6 +122,20 @@ export class ScrapeTemplate {
       else bytes.writeDoubleLE(value + step * (scale * Math.floor(age) + (identity.pod % 1000)), end - VALUE_FROM_END);
       for (let i = 0; i < TIME_BYTES; i++) bytes[end - TIME_BYTES + i] = time[i] ?? 0;
     }
+  }
+
+  /** Makes the report series say that the scrape has failed. */
+  reportFailure(): void {
+    for (let index = this.reportFrom; index < this.length; index++) this.#setValue(index, 0);
+  }
+
+  /** Makes `scrape_series_added` say that all series are new. */
+  reportNewSeries(): void {
+    this.#setValue(this.length - 1, this.reportFrom);
+  }
+
+  #setValue(index: number, value: number): void {
+    this.#bytes.writeDoubleLE(value, (this.#starts[index + 1] ?? 0) - VALUE_FROM_END);
   }
 
   /** Returns a copy of some series. Bodies of version 1.0 can be joined from such parts. */

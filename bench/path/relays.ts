@@ -64,7 +64,7 @@ interface Delivery {
 /** The variant of vmagent that a user would run in Tandem's place. */
 export const DEDUPLICATING = 'deduplicating';
 
-const DEDUP_FLAGS = ['-streamAggr.dedupInterval=15s', '-streamAggr.dropInputLabels=__replica__'];
+export const DEDUP_FLAGS = ['-streamAggr.dedupInterval=15s', '-streamAggr.dropInputLabels=__replica__'];
 
 export async function vmagentRelay(variant: 'zstd' | 'snappy', isPinned = true): Promise<Relay> {
   const vmagent = await startVmagent(variant, isPinned);
@@ -160,7 +160,11 @@ export async function tandemRelay(route: RouteId, choices: TandemChoices = {}): 
   };
 }
 
-function configOf(url: string, protocol: Protocol, { broker, encoding, compression, threads }: TandemChoices): string {
+export function configOf(
+  url: string,
+  protocol: Protocol,
+  { broker, encoding, compression, threads }: TandemChoices,
+): string {
   const target = {
     name: 'store',
     url,
