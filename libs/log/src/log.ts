@@ -57,7 +57,7 @@ export interface PartitionBounds {
 /** Reads the log by position, outside any group. Sees committed transactions only. */
 export interface RecordReader {
   /**
-   * Reads batches at the caller's pace, prefetching at most one. During an outage the iteration stalls and then
+   * Reads batches at the caller's pace, with a bounded read-ahead. During an outage the iteration stalls and then
    * resumes, so it ends only at `until`, on abort, or with a permanent error.
    *
    * @throws {LogError} `unknown-topic`, also if the topic is made anew meanwhile, and `closed`

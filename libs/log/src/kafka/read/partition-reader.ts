@@ -12,6 +12,7 @@ import { type BatchDamage, decodeBatches } from '../wire/record-batch.ts';
 import { FIRST_BACKOFF_MS } from '../wire/retry.ts';
 import type { Fetch, Fetcher } from './fetcher.ts';
 import type { Offsets } from './offsets.ts';
+import { ReadAhead } from './read-ahead.ts';
 import { ReplicaChoice } from './replica-choice.ts';
 
 /** The dependencies shared by all readers. */
@@ -40,7 +41,7 @@ interface Fetched {
 }
 
 const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
-/** A compressed response is inflated to this multiple of the batch size, and the rest is fetched again. */
+/** A compressed response is inflated to this multiple of the fetch's size, and the rest is fetched again. */
 const MAX_INFLATION = 8;
 const MAX_BACKOFF_MS = 1000;
 const REFETCH_MS = 100;
@@ -50,8 +51,10 @@ export async function* readPartition(context: ReadContext, request: ReadRequest)
   const reader = new PartitionReader(context, request);
   try {
     for (let prefetch = reader.next(request.from); ;) {
+      const waitingSinceMs = performance.now();
       const fetched = await prefetch;
       if (fetched === undefined) break;
+      reader.ahead.handOver(performance.now() - waitingSinceMs);
       prefetch = reader.next(fetched.nextOffset);
       // A consumer that stops early never awaits this promise.
       prefetch.catch(() => undefined);
@@ -59,6 +62,7 @@ export async function* readPartition(context: ReadContext, request: ReadRequest)
         if (reader.ended) break;
         yield batch;
       }
+      reader.ahead.consumed();
     }
     reader.expectOpen();
   } finally {
@@ -85,6 +89,7 @@ function* toBatches({ lostFrom, isCompacted, ...fetched }: Fetched, request: Rea
 class PartitionReader {
   /** The offset at which the read ends. With `catchUp`, it follows the end of the partition. */
   until: number;
+  readonly ahead: ReadAhead;
   readonly #context: ReadContext;
   readonly #request: ReadRequest;
   readonly #stop = new AbortController();
@@ -104,6 +109,9 @@ class PartitionReader {
     this.#replicas = new ReplicaChoice(request.catchUp === true ? '' : context.rackFor(request.topic));
     const { signal } = request;
     this.#signal = AbortSignal.any([this.#stop.signal, context.closing, ...(signal === undefined ? [] : [signal])]);
+    this.ahead = new ReadAhead(request.maxBatchBytes ?? DEFAULT_BATCH_BYTES);
+    // A consumer that aborts may never return to the iteration.
+    if (!this.ended) this.#signal.addEventListener('abort', () => this.ahead.close(), { once: true });
   }
 
   get ended(): boolean {
@@ -134,6 +142,7 @@ class PartitionReader {
         if (hasNews) return { ...fetched, ...this.#lost };
         offset = fetched.nextOffset;
       } catch (error) {
+        this.ahead.failed();
         offset = await this.#recover(error, offset);
       }
     }
@@ -152,16 +161,12 @@ class PartitionReader {
 
   async #fetch(offset: number): Promise<Fetched> {
     const { cluster, fetcher } = this.#context;
-    const {
-      topic,
-      partition,
-      maxBatchBytes: maxBytes = DEFAULT_BATCH_BYTES,
-      reportsCompaction = false,
-    } = this.#request;
+    const { topic, partition, reportsCompaction = false } = this.#request;
     const leadership = await cluster.leadership(topic, partition);
     this.#life ??= cluster.lives.of(topic);
     this.#life?.signal.throwIfAborted();
     const { leader, epoch: leaderEpoch } = leadership;
+    const maxBytes = this.ahead.reserve();
     const fetch = { topic, partition, leaderEpoch, offset, maxBytes, expects: this.#expects, signal: this.#signal };
     const response = await fetcher.fetch({ ...fetch, ...this.#replicas.next(leader) });
     const { errorCode, highWatermark, lastStableOffset, batches, aborted } = response;
@@ -181,6 +186,7 @@ class PartitionReader {
       MAX_INFLATION * maxBytes,
       highWatermark > offset ? highWatermark : Infinity,
     );
+    this.ahead.answered(batches.length, nextOffset - offset, Math.min(this.until, lastStableOffset) - nextOffset);
     this.#expects = lastStableOffset > nextOffset ? 'records' : 'nothing';
     const end = Math.max(highWatermark, nextOffset);
     const fetched = { records, nextOffset, end, isCompacted: reportsCompaction && isCompacted };
