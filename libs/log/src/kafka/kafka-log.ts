@@ -63,6 +63,8 @@ export interface KafkaLogOptions {
   readonly onLastingError?: (operation: KafkaOperation, error: LogError) => void;
   /** Called for each request to a broker, with its name in Kafka's protocol. */
   readonly onRequest?: (apiName: string) => void;
+  /** Called for each answer to a write, with the broker's `host:port`. */
+  readonly onWritten?: (broker: string, durationMs: number) => void;
   /** Called when a quota makes the client wait. */
   readonly onThrottled?: ThrottleListener;
   /** Called when a claim resumes from the copy of a position that the brokers have deleted. */
@@ -145,6 +147,7 @@ export class KafkaLog implements Log {
         logger,
         sockets,
         onRequest: options.onRequest,
+        onWritten: options.onWritten,
       },
       options.onThrottled,
     );

@@ -16,6 +16,7 @@ import {
 import { spaceFindings } from './log-space.ts';
 import { metricFindings } from './metrics.ts';
 import { secretFindings } from './secrets.ts';
+import { slowBrokerFindings } from './slow-brokers.ts';
 import { noTargetFindings, targetNames } from './targets.ts';
 
 type BySubject = Readonly<Record<string, readonly Finding[]>>;
@@ -32,6 +33,7 @@ export function findingsOf(facts: Facts, flows: Flows = judgeFlows(facts)): BySu
     flows: [ingest, dedup, ...targets, rollup].flatMap((judged) => judged?.findings ?? []),
     space: spaceFindings(config, instances),
     metrics: metricFindings(facts),
+    brokers: slowBrokerFindings(facts),
     aggregates: aggregateFindings(facts),
     restarts: restartFindings(instances),
     instances: instanceFindings(facts),
@@ -56,6 +58,7 @@ export function ownFindings(facts: Facts): readonly Finding[] {
     ...ofTargets,
     ...spaceFindings(facts.config, facts.instances),
     ...metricFindings(facts),
+    ...slowBrokerFindings(facts),
     ...aggregateFindings(facts),
   ];
 }

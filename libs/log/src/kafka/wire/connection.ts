@@ -45,6 +45,7 @@ export interface ConnectionSettings {
   /** Default: plain TCP or TLS. */
   readonly sockets?: SocketFactory | undefined;
   readonly onRequest?: ((apiName: string) => void) | undefined;
+  readonly onWritten?: ((broker: string, durationMs: number) => void) | undefined;
   /** Called for each response in which the broker asks the client to wait. */
   readonly onThrottled?: (apiName: string, waitMs: number) => void;
   /** Called when a request has timed out, with the time at which it was made, in monotonic ms. */
@@ -133,6 +134,8 @@ export class BrokerConnection {
       await opened.#bearer?.prepare(settings.connectTimeoutMs);
       // kafkajs never settles this promise if the peer hangs up during the handshake.
       await opened.#withTimeout(settings.connectTimeoutMs, 'connecting', opened.#connection.connect());
+      // A small request would otherwise wait a round trip for TCP to acknowledge the one before.
+      opened.#connection.socket?.setNoDelay();
       await opened.#negotiateVersions();
       await opened.#logIn();
     } catch (error) {
@@ -251,6 +254,7 @@ export class BrokerConnection {
     try {
       const { payload } = await this.#withTimeout(timeoutMs, frame.apiName, this.#request(frame));
       this.#answeredAt = performance.now();
+      if (frame.apiName === 'Produce') this.#settings.onWritten?.(this.#name, this.#answeredAt - askedAt);
       return payload;
     } catch (error) {
       if (error instanceof NoAnswerError) this.#settings.onTimeout?.(askedAt);

@@ -85,6 +85,7 @@ export async function openKafka(
       sasl: await saslOf(sasl, logger),
       onLastingError: health?.report,
       onRequest: health?.reportRequest,
+      onWritten: health?.reportWrite,
       onThrottled: health?.reportThrottling,
       onPositionExpired: health?.reportExpiredPosition,
       onTopicReplaced: health?.reportReplacedTopic,

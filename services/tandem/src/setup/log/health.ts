@@ -5,6 +5,7 @@ import type { ReadinessCheck } from '@tandem/runtime/server';
 import { counter, gauge, type Instruments, type LogFields, type Metrics } from '@tandem/runtime/telemetry';
 
 import { awaitedConsumers, SpaceMeter } from './space.ts';
+import { WriteTimes } from './write-times.ts';
 
 export const LOG_METRICS = {
   writtenRecords: counter({
@@ -20,6 +21,12 @@ export const LOG_METRICS = {
     name: 'tandem_log_broker_requests_total',
     help: 'Requests that the services of this process have sent to Kafka, by their name in its protocol.',
     labels: ['request'],
+  }),
+  brokerWrite: gauge({
+    name: 'tandem_log_broker_write_seconds',
+    overThreads: 'min',
+    help: 'Duration of the quickest of the latest writes to a Kafka broker. It is absent with fewer than ten writes in a minute.',
+    labels: ['broker'],
   }),
   lastingErrors: counter({
     name: 'tandem_log_lasting_errors_total',
@@ -67,6 +74,7 @@ const ERROR_TTL_MS = 10_000;
 export class LogHealth {
   readonly #metrics: Instruments<typeof LOG_METRICS>;
   readonly #registry: Metrics;
+  readonly #writeTimes = new WriteTimes();
   #awaited = (): string => '';
   #lastError: { readonly message: string; readonly atMs: number } | undefined;
   #fullPath: string | undefined;
@@ -79,6 +87,11 @@ export class LogHealth {
     this.#metrics.damagedBatches.inc(0);
     this.#metrics.replacedTopics.inc(0);
     this.#metrics.harmfulSettings.set(0);
+    metrics.beforeRead(() => {
+      const { brokerWrite } = this.#metrics;
+      brokerWrite.reset();
+      for (const [broker, ms] of this.#writeTimes.quickestMs(performance.now())) brokerWrite.set({ broker }, ms / 1000);
+    });
   }
 
   readonly report = (operation: string, { message }: Error): void => {
@@ -96,6 +109,10 @@ export class LogHealth {
 
   readonly reportRequest = (request: string): void => {
     this.#metrics.brokerRequests.inc({ request });
+  };
+
+  readonly reportWrite = (broker: string, durationMs: number): void => {
+    this.#writeTimes.note(broker, { atMs: performance.now(), durationMs });
   };
 
   readonly reportThrottling = (requests: string, waitMs: number): void => {
