@@ -81,6 +81,26 @@ describeWith('a client of Kafka', () => {
     return () => left;
   }
 
+  test('says which broker has answered a write', async () => {
+    const onWritten = jest.fn();
+    const { input } = await copyTopics(direct, 'connections');
+    await append(await open({ onWritten }), input, 0, 1);
+    expect(onWritten).toHaveBeenCalledWith(proxy.brokers[0], expect.any(Number));
+  });
+
+  test('sends the offset of a commit beside its records, and commits neither without the other', async () => {
+    const copier = await startCopier(await open());
+    const answered: KafkaApi[] = [];
+    let isHoldingBack = true;
+    proxy.onRequest = ({ api, hangUp }) => (api === 'Produce' && isHoldingBack ? hangUp() : undefined);
+    proxy.onResponse = ({ api }) => void answered.push(api);
+    const copying = copier.copies();
+    await until(() => answered.includes('TxnOffsetCommit'), { what: 'an offset' });
+    expect(answered).not.toContain('EndTxn');
+    isHoldingBack = false;
+    await copying;
+  });
+
   describe('whose login is throttled', () => {
     test.each(['PLAIN', 'OAUTHBEARER'])('opens, says why it waits, and goes on later (%s)', async (mechanism) => {
       const tokens = { name: 'the test', token: () => Promise.resolve('abc'), rejected: jest.fn() };

@@ -133,24 +133,34 @@ export class TransactionalProducer {
   async #transact(commit: Commit): Promise<void> {
     const turn = this.#turn();
     try {
-      if (commit.outputs.length > 0) {
-        await this.#addPartitions(commit.outputs);
-        this.#isInTransaction = true;
-        await this.#epoch.outputs.write(commit.outputs, turn);
-      }
-      // Records alone are fenced as well, so an offset that has not changed needs no requests.
-      const { next, progress } = commit;
-      if (!this.#isInTransaction || next !== this.#last?.next || progress !== this.#last.progress) {
-        await this.#addOffsets(commit.group);
-        this.#isInTransaction = true;
-        await this.#commitOffset(commit);
-      }
+      const { next, progress, outputs } = commit;
+      await (outputs.length > 0 ? this.#writeWithOffset(commit, turn) : this.#writeOffset(commit));
       await this.#endTransaction(true);
       this.#last = { next, progress };
     } catch (error) {
       if (this.#isInTransaction) await this.#endTransaction(false).catch(() => undefined);
       throw error;
     }
+  }
+
+  /** The offset travels beside the records, which saves up to two round trips. */
+  async #writeWithOffset(commit: Commit, turn: Turn): Promise<void> {
+    await this.#addPartitions(commit.outputs);
+    this.#isInTransaction = true;
+    const writing = this.#epoch.outputs.write(commit.outputs, turn);
+    // Records alone are fenced as well, so an offset that has not changed needs no requests.
+    if (commit.next === this.#last?.next && commit.progress === this.#last.progress) return writing;
+    // Nobody can look up an offset that is part of an open transaction, and a quota may keep it open for minutes.
+    if (this.#epoch.isPatient) await writing;
+    // Both must have ended before an abort, or a late request could become part of the next transaction.
+    for (const result of await Promise.allSettled([writing, this.#writeOffset(commit)]))
+      if (result.status === 'rejected') throw result.reason;
+  }
+
+  async #writeOffset(commit: Commit): Promise<void> {
+    await this.#addOffsets(commit.group);
+    this.#isInTransaction = true;
+    await this.#commitOffset(commit);
   }
 
   /** Under a quota the oldest transaction goes first, because readers wait for it. */
