@@ -1,4 +1,4 @@
-import { counter, gauge, histogram, type Instruments } from '@tandem/runtime/telemetry';
+import { counter, gauge, histogram, type Instruments, internalGauge } from '@tandem/runtime/telemetry';
 
 const CLUSTER = ['user', 'cluster'] as const;
 
@@ -241,6 +241,18 @@ export const DEDUP_METRICS = {
     name: 'tandem_dedup_lag_seconds',
     help: "Age of the record at a partition's committed position, or 0 if there is no backlog.",
     labels: ['partition'],
+  }),
+  takingOver: internalGauge({
+    name: 'tandem_dedup_taking_over_partitions',
+    help: 'Partitions whose state is being rebuilt.',
+  }),
+  datedBytes: internalGauge({
+    name: 'tandem_dedup_dated_bytes',
+    help: 'Size of all committed input that has samples.',
+  }),
+  ageByteSeconds: internalGauge({
+    name: 'tandem_dedup_age_byte_seconds',
+    help: 'Sum of the size of each such record times the age of its newest sample at the commit.',
   }),
   series: gauge({ name: 'tandem_dedup_series', help: 'Series in the series index.' }),
   suddenGrowth: gauge({

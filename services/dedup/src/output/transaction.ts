@@ -1,5 +1,6 @@
 import type { LeaseClaim } from '@tandem/leases';
-import type { OutgoingRecord } from '@tandem/log';
+import type { LogRecord, OutgoingRecord } from '@tandem/log';
+import { HEADER } from '@tandem/records';
 
 import { keyText } from '../replica-record.ts';
 import { Tally } from './tally.ts';
@@ -18,6 +19,10 @@ export class Transaction {
   inputRecords = 0;
   inputBytes = 0;
   outputBytes = 0;
+  /** The part of `inputBytes` that has samples. */
+  datedBytes = 0;
+  /** The time of those records' newest samples, averaged by size. It is in Unix ms. */
+  meanSampleMs = 0;
   /** Offset of the first record not yet processed. */
   next: number;
   /** Append time of the last record, Unix ms. */
@@ -39,6 +44,19 @@ export class Transaction {
   get isEmpty(): boolean {
     const isSilent = this.outputs.length === 0 && this.#callbacks.length === 0;
     return this.inputRecords === 0 && isSilent && this.tally.rows.length === 0;
+  }
+
+  /** Moves past a record of the input that has been processed. */
+  pass({ offset, timestampMs, value, headers }: LogRecord): void {
+    const bytes = value?.length ?? 0;
+    this.inputRecords++;
+    this.inputBytes += bytes;
+    this.timestampMs = timestampMs;
+    this.next = offset + 1;
+    const sampleMs = Number(headers[HEADER.maxTimestampMs]);
+    if (bytes === 0 || !Number.isSafeInteger(sampleMs)) return;
+    this.datedBytes += bytes;
+    this.meanSampleMs += (sampleMs - this.meanSampleMs) * (bytes / this.datedBytes);
   }
 
   write(record: OutgoingRecord): void {

@@ -105,7 +105,9 @@ export class ClaimWorker implements LeaseHolder, HeldElections {
     const context = this.#context;
     const { leases, observer, loop, instance, metrics } = context;
     try {
-      const processor = await (this.scope === 'samples' ? takeOver(context) : takeOverHeartbeats(context));
+      metrics.takingOver.inc();
+      const rebuilding = this.scope === 'samples' ? takeOver(context) : takeOverHeartbeats(context);
+      const processor = await rebuilding.finally(() => metrics.takingOver.dec());
       this.#processor = processor;
       for (const { state, ...name } of this.clusters) {
         if (state.kind !== 'elected') continue;
@@ -156,7 +158,7 @@ export class ClaimWorker implements LeaseHolder, HeldElections {
   }
 
   #committed(transaction: Transaction, durationMs: number): void {
-    const { leases, observer, metrics } = this.#context;
+    const { leases, observer, metrics, now } = this.#context;
     this.#position = transaction.next;
     if (transaction.inputRecords > 0) this.#endOffset = transaction.end;
     this.#lag.advance(transaction);
@@ -168,6 +170,8 @@ export class ClaimWorker implements LeaseHolder, HeldElections {
       else leases.announce(lease, this);
     }
     metrics.commitDuration.observe(durationMs / 1000);
+    metrics.datedBytes.inc(transaction.datedBytes);
+    metrics.ageByteSeconds.inc((transaction.datedBytes * (now() - transaction.meanSampleMs)) / 1000);
     // The transaction may have applied settings that were still in flight at the last offer.
     if (this.scope === 'samples') this.offerSettings();
     this.#restartIdleClock?.();

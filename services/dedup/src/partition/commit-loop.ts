@@ -40,7 +40,7 @@ export interface RecordProcessor {
 
 type Batch = IteratorResult<RecordBatch, unknown>;
 
-/** The size limit of a read. Each partition has one batch in progress and one read ahead. */
+/** The size limit of a batch. The log decides how far it reads ahead. */
 const READ_BYTES = 262_144;
 
 /** The longest time to process records before yielding to the event loop. */
@@ -149,10 +149,18 @@ export class CommitLoop {
     this.#throwIfFailed();
   }
 
-  /** Waits for the next batch or the commit deadline. */
+  /**
+   * Waits for the next batch, or until a commit is due and can start. A transaction goes on filling while the one before
+   * commits, so a slow log gets larger commits instead of less input.
+   */
   async #nextTurn(reading: Promise<Batch>): Promise<'due' | Batch> {
     const { clock, settings } = this.#options;
     if (this.#filling.isEmpty) return reading;
+    if (this.#committing !== undefined) {
+      const batch = await Promise.race([this.#commit.then(() => undefined), reading]);
+      this.#isCaughtUp = batch === undefined;
+      if (batch !== undefined) return batch;
+    }
     const remainingMs = this.#filling.openedAtMs + settings.commitIntervalMs - clock.now();
     if (remainingMs <= 0) return 'due';
     const turn = await withTimeout(reading, remainingMs, () => 'due' as const, clock);
@@ -169,10 +177,7 @@ export class CommitLoop {
       const pending = processor.process(record, this.#filling);
       if (pending !== undefined) await pending;
       const filling = this.#filling;
-      filling.inputRecords++;
-      filling.inputBytes += record.value?.length ?? 0;
-      filling.timestampMs = record.timestampMs;
-      filling.next = record.offset + 1;
+      filling.pass(record);
       filling.end = batch.end;
       if (Math.max(filling.inputBytes, filling.outputBytes) >= settings.commitBytes) await this.#startCommit();
       if (clock.now() - this.#turnStartMs >= TURN_MS) await this.#yield();
