@@ -10,7 +10,8 @@ import { sleep } from '@tandem/runtime/time';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import type { ProcessBasics } from '../assemble.ts';
 import { usableCores } from '../threads/cores.ts';
-import { type Load, LOOK_MS, ThreadCount } from '../threads/thread-count.ts';
+import { DelayMeter } from '../threads/delay-meter.ts';
+import { type Load, LOOK_MS, needsDelays, ThreadCount } from '../threads/thread-count.ts';
 import { type PartitionHost, PartitionThread } from './partition-thread.ts';
 
 export const THREAD_METRICS = {
@@ -148,6 +149,7 @@ export class PartitionThreads implements Component {
     const { signal } = this.#stopping;
     const { stream } = this.#config;
     const count = new ThreadCount(Math.min(usableCores(), stream.partitions + Number(this.#leavesPartitions(2))));
+    const meter = new DelayMeter(this.#options.metrics);
     for (let before = this.#usage(); !signal.aborted;) {
       await sleep(LOOK_MS, signal);
       await Promise.all(this.#threads.map((thread) => thread.look(MAX_UNANSWERED_LOOKS)));
@@ -155,8 +157,11 @@ export class PartitionThreads implements Component {
       const load = loadBetween(before, usage, this.groups.isPaused);
       before = usage;
       this.#busy = load.busy;
-      if (this.#changing !== undefined || this.#stopping.signal.aborted) continue;
-      const change = (this.#config.process.threads ?? count.wanted(load)) - load.busy.length;
+      if (this.#changing !== undefined) continue;
+      const { threads: fixed } = this.#config.process;
+      const delays = fixed === undefined && needsDelays(load) ? await meter.read() : meter.skip();
+      if (this.#stopping.signal.aborted) return;
+      const change = (fixed ?? count.wanted(load, delays)) - load.busy.length;
       if (change !== 0) this.#changing = this.#change(change).finally(() => (this.#changing = undefined));
     }
   }

@@ -9,13 +9,16 @@ interface Work {
   readonly partitions: readonly number[];
   /** What the machine gives the process. */
   readonly cores?: number;
+  readonly isRebuilding?: boolean;
+  /** The delay of each consumer, so many seconds into the phase. */
+  readonly delays?: (second: number) => Record<string, number>;
 }
 
 /** Returns each number of threads that a process goes through. */
 function threadsThrough(most: number, ...phases: readonly Work[]): number[] {
   const count = new ThreadCount(most);
   const history = [1];
-  for (const { seconds, ingest, partitions, cores = Infinity } of phases) {
+  for (const { seconds, ingest, partitions, cores = Infinity, delays, isRebuilding = false } of phases) {
     for (let ms = 0; ms < seconds * 1000; ms += LOOK_MS) {
       const threads = history.at(-1) ?? 1;
       const holders = Math.max(1, threads - 1);
@@ -26,14 +29,18 @@ function threadsThrough(most: number, ...phases: readonly Work[]): number[] {
         ),
       );
       const busy = work.map((share) => Math.min(1, share));
-      const wanted = count.wanted({
+      const load = {
         busy,
         holders,
         cores: Math.min(
           cores,
           busy.reduce((a, b) => a + b),
         ),
-      });
+      };
+      const wanted = count.wanted(
+        load,
+        isRebuilding ? 'rebuilding' : new Map(Object.entries(delays?.(ms / 1000) ?? {})),
+      );
       if (wanted !== threads) history.push(wanted);
     }
   }
@@ -43,15 +50,24 @@ function threadsThrough(most: number, ...phases: readonly Work[]): number[] {
 const even = (total: number): number[] => Array.from({ length: 12 }, () => total / 12);
 const SMALL: Work = { seconds: 3600, ingest: 0.1, partitions: even(0.1) };
 const LARGE: Work = { seconds: 3600, ingest: 0.8, partitions: even(2) };
+const REBUILDING: Work = { ...LARGE, seconds: 40, isRebuilding: true };
+const behind = (delays: NonNullable<Work['delays']>): Work => ({ ...LARGE, seconds: 100, delays });
+const CATCHING_UP = behind((s) => ({ dedup: 200 - 2 * s }));
 
 test.each<[string, number, readonly Work[], readonly number[]]>([
   ['a small installation stays at one', 8, [SMALL], [1]],
   ['so it does through a short burst', 8, [SMALL, { ...LARGE, seconds: 4 }, SMALL], [1]],
   ['a large one takes as many as it needs', 8, [LARGE], [1, 2, 3, 4]],
   ['but no more than there are cores', 2, [LARGE], [1, 2]],
-  ['they end after a backlog', 8, [{ ...LARGE, seconds: 60 }, SMALL], [1, 2, 3, 4, 3, 2, 1]],
+  ['they end after a peak', 8, [{ ...LARGE, seconds: 120 }, SMALL], [1, 2, 3, 4, 3, 2, 1]],
   ['a load at the threshold does not swing', 8, [{ ...SMALL, ingest: 0.01, partitions: even(0.81) }], [1, 2, 3]],
   ['nor does one large partition', 8, [{ ...SMALL, ingest: 0.5, partitions: [1] }], [1, 2, 3]],
+  ['a restart that catches up gets none', 2, [REBUILDING, CATCHING_UP, SMALL], [1]],
+  ['nor does a store that catches up beside a dead one', 2, [behind((s) => ({ dead: 9 * s, back: 100 - s }))], [1]],
+  ['nor a backlog that shrinks by a fifth of the time', 2, [behind((s) => ({ dedup: 100 - s / 5 }))], [1]],
+  ['one that shrinks by a tenth does', 2, [behind((s) => ({ dedup: 100 - s / 10 }))], [1, 2]],
+  ['so does one that grows and swings', 2, [behind((s) => ({ dedup: s / 5 + (s % 15) }))], [1, 2]],
+  ['and a load that stays high after a backlog', 2, [CATCHING_UP, LARGE], [1, 2]],
   ['a machine that has no core to spare gets none', 8, [{ ...LARGE, cores: 0.4 }], [1]],
 ])('threads: %s', (_, most, phases, expected) => {
   expect(threadsThrough(most, ...phases)).toEqual(expected);
