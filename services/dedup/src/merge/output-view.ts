@@ -206,9 +206,20 @@ export class OutputView {
 
   /** Sums up the series of a cohort. Among those with its newest time, the first in the list names the source. */
   describe(key: number, cohort: RowList): Emitted {
+    return this.#describe(key, this.kindsOf(key, cohort));
+  }
+
+  /** Sums up all series of a target, as if they were one cohort. They have no order, so the newest epoch counts. */
+  describeTarget(key: number): Emitted {
+    const kinds = this.targets.kindsOf(this.recent(key));
+    const epochOf = (row: number): number => this.sources.get(this.table.source(row))?.epoch ?? 0;
+    const epoch = kinds.rows.filter(this.isRunning).reduce((newest, row) => Math.max(newest, epochOf(row)), 0);
+    return Object.assign(this.#describe(key, kinds), { epoch });
+  }
+
+  #describe(key: number, kinds: AlikeRows): Emitted {
     const { table } = this;
     const isZeroPoor = this.isZeroPoor(key);
-    const kinds = this.kindsOf(key, cohort);
     let paced = 0;
     let newest = -1;
     let lastMs = -Infinity;

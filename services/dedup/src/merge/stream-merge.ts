@@ -5,12 +5,14 @@ import { keyText, type ReplicaRecord } from '../replica-record.ts';
 import { type Decided, decideOn, NOTHING_WAITS, tickSamples } from './decide/decisions.ts';
 import { dueTargets } from './decide/due-targets.ts';
 import { ElectedGate } from './decide/elected-gate.ts';
-import { readAhead } from './decide/read-ahead.ts';
 import { unsettledTargets } from './decide/unsettled-targets.ts';
 import { isElectedAway } from './evidence/absence.ts';
 import { Evidence } from './evidence/evidence.ts';
 import type { Moment } from './moment.ts';
 import { OutputView } from './output-view.ts';
+import { readAhead } from './relay/read-ahead.ts';
+import { finishRelay, relayDue, withoutRelayed } from './relay/relayed-targets.ts';
+import type { OpenTarget } from './sent/open-target.ts';
 import { type OpenOptions, OpenTargets } from './sent/open-targets.ts';
 import type { PartitionRecords } from './sent/partition-records.ts';
 import { situationOf } from './situation.ts';
@@ -155,7 +157,7 @@ export class StreamMerge {
     const { state, metrics } = this.#options;
     const { open, transaction } = arrival;
     if (heldMarkers > 0) transaction.afterCommit(() => metrics.fillMarkers.inc({ verdict: 'held' }, heldMarkers));
-    const moment = await this.#read(arrival, heldKeys.keys());
+    const moment = await this.#read(arrival, withoutRelayed(arrival, [], heldKeys.keys()));
     const targets = [...heldKeys.keys()].flatMap((key) => open.all.get(key) ?? []);
     for (const target of targets) target.isUnsettled = true;
     const due = targets.filter(({ key }) => heldKeys.get(key) === true);
@@ -204,7 +206,8 @@ export class StreamMerge {
     const { open } = this;
     let moment = this.#momentAt(elected, position);
     await readAhead(moment);
-    const { keys, leftOut } = await dueTargets(moment, new Evidence(moment));
+    const evidence = new Evidence(moment);
+    const { keys, leftOut } = await dueTargets(moment, evidence);
     this.#reportLeftOut(leftOut, position);
     for (const [key, { isUnsettled }] of open.all) {
       if (isUnsettled) keys.add(key);
@@ -214,10 +217,11 @@ export class StreamMerge {
       this.#finish(NOTHING_WAITS, position);
       return;
     }
+    const maxSamples = tickSamples(moment);
+    await relayDue(moment, keys, evidence.isAway, maxSamples);
     await this.#read(moment, keys);
     await open.takeTurns(position);
     moment = this.#momentAt(elected, position);
-    const maxSamples = tickSamples(moment);
     await emitPlainly(moment, maxSamples);
     this.#finish(await decideOn([...open.all.values()], moment, maxSamples), position);
   }
@@ -257,16 +261,21 @@ export class StreamMerge {
     const moment = this.#momentAt(elected, position);
     for (const target of moment.view.targets.all.values()) target.watchFromMs = -Infinity;
     this.isReading = true;
-    const keys = await unsettledTargets(moment);
+    const { supplied, held } = await unsettledTargets(moment);
+    const settled = await finishRelay(moment, moment.isElection ? held : [], tickSamples(moment));
+    const keys = withoutRelayed(
+      moment,
+      supplied,
+      [...held].filter((key) => !settled.has(key)),
+    );
     this.#phase = 'watching';
     await this.#read(moment, keys);
     this.isReading = false;
     for (const target of open.all.values()) target.isUnsettled = true;
     // Until the next decisions, any of their records may have samples that wait.
-    const oldestMs = [...open.all.values()].reduce(
-      (least, { pieces }) => Math.min(least, pieces[0]?.sent.oldestMs ?? Infinity),
-      Infinity,
-    );
+    const fromMs = ({ key, isLoaded, pieces }: OpenTarget): number =>
+      (isLoaded ? pieces[0]?.sent.oldestMs : moment.view.recent(key)?.lastMs) ?? Infinity;
+    const oldestMs = [...open.all.values()].reduce((least, target) => Math.min(least, fromMs(target)), Infinity);
     state.watermark.noteHeld(this.#key, oldestMs);
   }
 

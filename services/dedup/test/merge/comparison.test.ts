@@ -3,6 +3,7 @@ import { SeriesTable } from '@tandem/prometheus/series';
 import type { SamplesHeaders } from '@tandem/records';
 
 import { Comparison, type Verdict } from '../../src/merge/decide/comparison.ts';
+import { Decoded } from '../../src/merge/sent/decoded.ts';
 import { Listed } from '../../src/merge/sent/listed.ts';
 import { OutputView } from '../../src/merge/output-view.ts';
 import { Part } from '../../src/merge/sent/part.ts';
@@ -49,16 +50,22 @@ function viewAt(nowMs: number): OutputView {
 }
 
 function partsOf(replica: 'a' | 'b', series: readonly Copies[], lastMs: number, lagMs: number): readonly Part[] {
-  const rows = Int32Array.from(series.keys());
+  const table = new SeriesTable();
   return [lastMs - 2 * INTERVAL_MS, lastMs - INTERVAL_MS, lastMs].map((timeMs, scrape) => {
     const body = new BodySamples(series.length);
     body.length = series.length;
     for (const [row, copies] of series.entries()) {
+      body.words[4 * row] = table.rowOf(row, 0);
       body.doubles[2 * row + 1] = timeMs;
       body.doubles[body.valuesFrom + row] = copies[replica][scrape] ?? NaN;
     }
     const sent = listed(replica, timeMs + lagMs, series.length);
-    return new Part(new Piece({ sent, key: 0, runs: [{ from: 0, count: series.length }], bytes: 0 }, body, rows));
+    return new Part(
+      new Piece(
+        { sent, key: 0, runs: [{ from: 0, count: series.length, timestampMs: timeMs }], bytes: 0 },
+        new Decoded(sent, body, table),
+      ),
+    );
   });
 }
 

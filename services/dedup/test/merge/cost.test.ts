@@ -34,6 +34,11 @@ const FAILOVER: Fleet = {
   ...HEALTHY,
   fate: (replica, _, at) => (replica === 'a' && at > EVENT_AT ? 'stopped' : 'scraped'),
 };
+/** The elected replica reaches no pod, so each target needs the table. */
+const CUT_OFF: Fleet = {
+  ...HEALTHY,
+  fate: (replica, _, at) => (replica === 'a' && at > EVENT_AT ? 'failed' : 'scraped'),
+};
 
 interface Cost {
   readonly delivery: Delivery;
@@ -132,10 +137,10 @@ test('what a failover owes is spread over several ticks', async () => {
 describe.each([
   ['in one instance', []],
   ['with a restart every 12 s', [212, 224, 236, 248, 260, 272]],
-])('a failover over the budget, %s,', (_, restartsAt) => {
+])('a merge over its budget, %s,', (_, restartsAt) => {
   test('lets the targets take turns, and leaves no gap', async () => {
     const { delivery, peakOf, degraded } = await costOf(
-      FAILOVER,
+      CUT_OFF,
       { streamBytes: 120_000, seriesBytes: 0, sharedBytes: 0 },
       restartsAt,
     );

@@ -14,6 +14,7 @@ import { heldFromMs } from '../situation.ts';
 import { BATCHES_MS, RECENT_MS, REMOVAL_INTERVALS } from '../waits.ts';
 import { CohortWriter } from '../write/cohort-writer.ts';
 import type { Emission } from '../write/emission.ts';
+import { reportMove } from '../write/move-report.ts';
 import { Comparison, type Verdict } from './comparison.ts';
 import { leftBehind } from './left-behind.ts';
 import { type Choice, mayHaveOvertaken, type Next, nextScrape } from './next-scrape.ts';
@@ -334,18 +335,11 @@ export class CohortDecision {
   }
 
   #countMove({ replica, reason, scrape }: Choice, from: Emitted): void {
-    const { transaction, options, stream, elected } = this.#session.moment;
-    const { tenant, cluster } = stream.name;
-    const seam = from.epoch === elected.epoch ? undefined : elected.epoch;
-    const key = { tenant, pair: { cluster, replica }, timestampMs: scrape.arrivedMs, epoch: seam };
-    const widestSeamMs = from.isRunning && scrape.kind === 'data' ? scrape.timeMs - from.lastMs : 0;
-    transaction.tally.count(key, { widestSeamMs, held: this.#leftOut });
-    this.#leftOut = 0;
+    const seamMs = from.isRunning && scrape.kind === 'data' ? scrape.timeMs - from.lastMs : 0;
     const passed = this.#cohort.copies.get(from.source)?.find(({ timeMs }) => timeMs > from.lastMs);
     const suppressed = passed?.kind === 'end' && scrape.kind !== 'end' ? passed.samples : 0;
-    transaction.afterCommit(() => {
-      options.metrics.moves.inc({ reason });
-      if (suppressed > 0) options.metrics.fillMarkers.inc({ verdict: 'suppressed' }, suppressed);
-    });
+    const { arrivedMs } = scrape;
+    reportMove(this.#session.moment, from, { replica, arrivedMs, reason, seamMs, leftOut: this.#leftOut, suppressed });
+    this.#leftOut = 0;
   }
 }

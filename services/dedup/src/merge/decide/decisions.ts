@@ -53,13 +53,28 @@ export async function decideOn(targets: readonly OpenTarget[], moment: Moment, m
   const filled = new Map<string, number>();
   let { isWaiting, heldSamples, waitingFromMs, held } = NOTHING_WAITS;
   let isPutOff = false;
+  const note = (outcome: Outcome): void => {
+    const { source, series } = outcome.emitted;
+    if (isFilled(outcome, moment)) filled.set(source, (filled.get(source) ?? 0) + series);
+    waitingFromMs = Math.min(waitingFromMs, watermarkLimitOf(outcome, moment));
+    isWaiting ||= outcome.isWaiting;
+  };
   // What becomes of an `up` is evidence for the other series of its scrape. Of those, the stalest go first.
   const lastMs = ({ key }: OpenTarget): number => view.recent(key)?.lastMs ?? view.situation.nowMs;
   const ordered = targets
     .map((target) => ({ target, rank: isUpKey(target.key) ? 0 : lastMs(target) }))
     .sort((a, b) => a.rank - b.rank || a.target.key - b.target.key);
   for (const { target } of ordered) {
-    const { key } = target;
+    const { key, standing } = target;
+    if (standing.kind === 'relayed') {
+      note({
+        emitted: view.describeTarget(key),
+        isWaiting: target.isUnsettled || standing.samples > 0,
+        waitingFromMs: Infinity,
+      });
+      if (standing.isHeld) heldSamples += standing.samples;
+      continue;
+    }
     if (!target.isLoaded || emission.samples >= maxSamples) {
       isPutOff = true;
       waitingFromMs = Math.min(waitingFromMs, putOffFromMs(key, moment));
@@ -70,11 +85,8 @@ export async function decideOn(targets: readonly OpenTarget[], moment: Moment, m
     let isUndecided = false;
     for (const cohort of cohorts) {
       const outcome = await inTurn(() => new CohortDecision(session, key, cohort, neighbours).run(), options.clock);
-      const { source, series } = outcome.emitted;
-      if (isFilled(outcome, moment)) filled.set(source, (filled.get(source) ?? 0) + series);
-      waitingFromMs = Math.min(waitingFromMs, watermarkLimitOf(outcome, moment));
+      note(outcome);
       held = withUnannounced(held, cohort, outcome);
-      isWaiting ||= outcome.isWaiting;
       // A new owner would look at a possible orphan however old it is, and must not decide anything else than this one.
       isUndecided ||= outcome.isWaiting || mayBeOrphan(outcome.emitted, view.situation);
     }

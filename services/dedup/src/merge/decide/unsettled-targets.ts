@@ -7,14 +7,16 @@ import type { Listed } from '../sent/listed.ts';
 import { heldFromMs, newReachMs } from '../situation.ts';
 
 /** Returns the targets that a standby supplies, and those of which samples of the elected replica may wait. */
-export async function unsettledTargets(moment: Moment): Promise<ReadonlySet<number>> {
+export async function unsettledTargets(
+  moment: Moment,
+): Promise<Readonly<Record<'supplied' | 'held', ReadonlySet<number>>>> {
   const { view, open, isElection, until } = moment;
   const { situation } = view;
   // The stale markers of a failed scrape wait for the standby's next scrape, which can be an interval away.
   const markedFromMs = situation.nowMs - longestIntervalMs(view) - 2 * QUEUES_APART_MS;
   await open.recent.cover(Math.min(newReachMs(situation), markedFromMs), until);
   const isOthers = (row: number): boolean => view.sourceOf(row) !== situation.elected && view.isRunning(row);
-  const keys = new Set(
+  const supplied = new Set(
     [...view.targets.all.keys()].filter((key) => view.targets.kindsOf(view.recent(key)).rows.some(isOthers)),
   );
   const fromMs = isElection ? newReachMs(situation) : heldFromMs(situation);
@@ -23,8 +25,7 @@ export async function unsettledTargets(moment: Moment): Promise<ReadonlySet<numb
   const own = open.recent
     .since(Math.max(situation.electedFromMs, Math.min(fromMs, markedFromMs)))
     .filter((sent) => sent.replica === situation.elected && !sent.hasPassed && mayWait(sent));
-  const unknown = own.filter(({ runs }) => runs.keys.some((key) => !keys.has(key)));
-  return new Set([...keys, ...(await open.pieces.keysWithNews(unknown))]);
+  return { supplied, held: await open.decoded.keysWithNews(own) };
 }
 
 function longestIntervalMs(view: OutputView): number {

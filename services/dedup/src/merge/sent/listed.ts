@@ -51,6 +51,11 @@ export class Listed {
     return this.#scrapes;
   }
 
+  /** Whether the headers have the timestamp of every sample. */
+  get isDescribed(): boolean {
+    return this.scrapes.length > 0 && !this.scrapes.includes(undefined);
+  }
+
   hasAnyOf(wanted: readonly number[]): boolean {
     for (const key of this.runs.keys) for (const other of wanted) if (key === other) return true;
     return false;

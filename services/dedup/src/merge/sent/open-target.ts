@@ -1,18 +1,20 @@
 import type { OutputView } from '../output-view.ts';
-import { isWithin, type Reach } from '../reach.ts';
+import { isWithin, type Reach, widestOf } from '../reach.ts';
 import { heldFromMs, progressOf } from '../situation.ts';
 import { type Cohort, cohortsOf } from './cohorts.ts';
 import { Part } from './part.ts';
 import type { Piece } from './piece.ts';
 
 /**
- * How the budget leaves an open target.
+ * Where the samples of an open target are.
  *
+ * - `relayed`: the relay looks after it. A number of samples wait in the log, and are held if they are the elected replica's.
  * - `loaded`: its samples are in memory, and the table is applied to it.
  * - `queued`: its samples stay in the log until its turn. It has waited since a log time, Unix ms.
  * - `plain`: it gets no turn. The elected replica's samples are being emitted, and have been up to an offset.
  */
 export type Standing =
+  | { readonly kind: 'relayed'; readonly samples: number; readonly isHeld: boolean }
   | { readonly kind: 'loaded' }
   | { readonly kind: 'queued'; readonly sinceMs: number }
   | { readonly kind: 'plain'; readonly until: number };
@@ -21,8 +23,8 @@ export type Standing =
 export class OpenTarget {
   readonly key: number;
   /** While it is loaded, it has the pieces of all records within this. */
-  reach: Reach;
-  standing: Standing;
+  reach = widestOf([]);
+  standing: Standing = { kind: 'relayed', samples: 0, isHeld: false };
   /** Whether it has to be decided at the next tick, whatever the standbys send. */
   isUnsettled = false;
   /** The memory of its pieces. */
@@ -32,10 +34,8 @@ export class OpenTarget {
   /** The cohorts of the pieces of some replicas. */
   #grouped: { readonly replicas: string; readonly cohorts: readonly Cohort[] } | undefined;
 
-  constructor(key: number, reach: Reach, nowMs: number) {
+  constructor(key: number) {
     this.key = key;
-    this.reach = reach;
-    this.standing = { kind: 'queued', sinceMs: nowMs };
   }
 
   get isLoaded(): boolean {
@@ -45,6 +45,10 @@ export class OpenTarget {
   /** In the order of the log. */
   get pieces(): readonly Piece[] {
     return this.#parts.map(({ piece }) => piece);
+  }
+
+  get samples(): number {
+    return this.#parts.reduce((sum, { length }) => sum + length, 0);
   }
 
   add(piece: Piece): void {
@@ -60,12 +64,17 @@ export class OpenTarget {
     if (!this.#parts.every(isKept)) this.#keep(this.#parts.filter(isKept));
   }
 
-  /** Puts it at the end of the queue, and returns the pieces that it had. */
-  unload(nowMs: number): readonly Piece[] {
-    const { pieces } = this;
-    this.standing = { kind: 'queued', sinceMs: nowMs };
+  /** Forgets its pieces. */
+  unload(standing: Standing): void {
+    this.standing = standing;
     this.#keep([]);
-    return pieces;
+  }
+
+  /** Checks whether samples of the elected replica may wait. Of a target that waits for room, nobody knows. */
+  mayHoldSamples(view: OutputView): boolean {
+    const { standing } = this;
+    if (standing.kind === 'relayed') return standing.isHeld && standing.samples > 0;
+    return standing.kind === 'loaded' ? this.heldSamples(view) > 0 : this.isUnsettled;
   }
 
   /** Groups the samples of the replicas that may be used. */

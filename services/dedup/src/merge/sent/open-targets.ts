@@ -1,3 +1,5 @@
+import { entryOf } from '@tandem/runtime/maps';
+
 import type { Borrower } from '../../merge-budget.ts';
 import type { BodySamples } from '../../output/body-samples.ts';
 import type { OutputOptions } from '../../output/deduped-output.ts';
@@ -6,10 +8,10 @@ import { keyText, type ReplicaRecord } from '../../replica-record.ts';
 import type { OutputView } from '../output-view.ts';
 import { isWithin, widestOf } from '../reach.ts';
 import type { Position, Stream } from '../stream.ts';
+import { DecodedRecords } from './decoded-records.ts';
 import type { Listed } from './listed.ts';
 import { OpenTarget, type Standing } from './open-target.ts';
 import { type Place, placesIn } from './piece.ts';
-import { PieceReader } from './piece-reader.ts';
 import type { RecentRecords } from './recent-records.ts';
 import type { SampleReader } from './sample-reader.ts';
 
@@ -29,7 +31,7 @@ export interface OpenOptions extends OutputOptions {
 export class OpenTargets {
   readonly all = new Map<number, OpenTarget>();
   readonly recent: RecentRecords;
-  readonly pieces: PieceReader;
+  readonly decoded: DecodedRecords;
   /** The log time at which samples were last emitted the plain way, Unix ms. */
   unmergedAtMs = -Infinity;
   readonly #options: OpenOptions;
@@ -43,20 +45,24 @@ export class OpenTargets {
 
   constructor(options: OpenOptions, stream: Stream, recent: RecentRecords) {
     this.recent = recent;
-    this.pieces = new PieceReader(options, stream, options.sampleReader);
+    this.decoded = new DecodedRecords(options, stream, options.sampleReader);
     this.#options = options;
     this.#key = keyText(stream.key);
     this.#borrower = { signal: options.signal };
   }
 
   get memoryBytes(): number {
-    return this.recent.memoryBytes + this.#loadedBytes + this.pieces.spareBytes;
+    return this.recent.memoryBytes + this.#loadedBytes + this.decoded.bytes;
   }
 
   /** The number of decoded samples in memory. */
   get samples(): number {
-    const all = [...[...this.all.values()].flatMap(({ pieces }) => pieces), ...this.pieces.spares];
-    return all.reduce((sum, { length }) => sum + length, 0);
+    return [...this.all.values()].reduce((sum, { samples }) => sum + samples, this.decoded.samples);
+  }
+
+  /** The memory that the stream may take now. */
+  get limitBytes(): number {
+    return this.#shareBytes + this.#options.budget.reserveBytes(this.#borrower);
   }
 
   withStanding(kind: Standing['kind']): readonly OpenTarget[] {
@@ -64,22 +70,22 @@ export class OpenTargets {
   }
 
   /**
-   * Gives the loaded targets their pieces of the stream's newest record. Returns whether there are any.
+   * Gives the loaded targets their pieces of the stream's newest record. Returns whether it has any open target.
    *
    * @param samples those of its body, if the caller has them
    */
   add(sent: Listed, entry: ReplicaRecord, samples?: BodySamples): boolean {
-    if (this.all.size === 0) return false;
+    if (this.all.size === 0 || !sent.runs.keys.some((key) => this.all.has(key))) return false;
+    const { sampleReader } = this.#options;
+    sampleReader.keep(entry);
     const places = placesIn(sent, (key) => {
       const target = this.all.get(key);
       return target?.isLoaded === true && isWithin(target.reach, sent);
     });
-    if (places.length === 0) return false;
-    const { sampleReader } = this.#options;
-    sampleReader.keep(entry);
+    if (places.length === 0) return true;
     this.#oldestMs = Math.min(this.#oldestMs, sent.oldestMs);
     const body = samples?.length === entry.headers.samples ? samples : sampleReader.decode(entry);
-    for (const piece of this.pieces.cut(places, body)) this.all.get(piece.key)?.add(piece);
+    for (const piece of this.decoded.cut(sent, places, body)) this.all.get(piece.key)?.add(piece);
     return true;
   }
 
@@ -96,15 +102,22 @@ export class OpenTargets {
     const wanted: OpenTarget[] = [];
     for (const key of keys) {
       const reach = view.reachOf(key);
-      const known = this.all.get(key);
-      const target = known ?? new OpenTarget(key, reach, nowMs);
-      const isWider = target.isLoaded && (reach.fromMs < target.reach.fromMs || reach.oldestMs < target.reach.oldestMs);
-      if (isWider) this.#unload(target, nowMs);
-      if (isWider || known === undefined) wanted.push(target);
+      const target = entryOf(this.all, key, () => new OpenTarget(key));
+      const isWider = reach.fromMs < target.reach.fromMs || reach.oldestMs < target.reach.oldestMs;
+      if (target.standing.kind === 'relayed' || (target.isLoaded && isWider)) {
+        target.unload({ kind: 'queued', sinceMs: nowMs });
+        wanted.push(target);
+      }
       target.trim(reach);
-      this.all.set(key, target);
     }
     if (wanted.length > 0 || this.#isRenumbered) await this.#load(wanted, { nowMs, until });
+  }
+
+  /** Opens a target without loading it. */
+  leaveToRelay(key: number, waiting: { readonly samples: number; readonly isHeld: boolean }): OpenTarget {
+    const target = entryOf(this.all, key, () => new OpenTarget(key));
+    target.unload({ kind: 'relayed', ...waiting });
+    return target;
   }
 
   /** Keeps to the budget, and lets the targets that wait for room have their turn. This may replace the series table. */
@@ -113,25 +126,25 @@ export class OpenTargets {
     for (const target of this.withStanding('queued')) {
       if (queuedAtMs(target) <= nowMs - LONGEST_QUEUE_MS) target.standing = { kind: 'plain', until: 0 };
     }
-    const limitBytes = this.#limitBytes;
+    const { limitBytes } = this;
     let bytes = this.#loadedBytes;
     const isTurnOver = nowMs >= this.#turnAtMs + TURN_MS;
     if (this.withStanding('queued').length > 0 && (isTurnOver || bytes < limitBytes / 2)) {
-      if (isTurnOver) for (const target of this.withStanding('loaded')) this.#unload(target, nowMs);
+      if (isTurnOver)
+        for (const target of this.withStanding('loaded')) target.unload({ kind: 'queued', sinceMs: nowMs });
       await this.#load(this.withStanding('queued'), position);
     } else if (bytes > limitBytes) {
       for (const target of this.withStanding('loaded').toSorted((a, b) => b.bytes - a.bytes)) {
         if (bytes <= limitBytes) break;
         bytes -= target.bytes;
-        target.unload(nowMs);
+        target.unload({ kind: 'queued', sinceMs: nowMs });
       }
     }
     if (isTurnOver) this.#turnAtMs = nowMs;
   }
 
-  /** Closes all targets. Their pieces stay at hand, because an election opens many of them again. */
+  /** Closes all targets. The decoded records stay at hand, because an election needs many of them again. */
   closeAll(): void {
-    for (const target of this.all.values()) this.#unload(target, 0);
     this.all.clear();
     this.#turnAtMs = -Infinity;
     this.#options.budget.lend(this.#borrower, 0);
@@ -140,12 +153,12 @@ export class OpenTargets {
   /** Closes all targets, and gives back all memory. */
   free(): void {
     this.closeAll();
-    this.pieces.limit(0);
+    this.decoded.limit(0);
   }
 
-  /** Gives back the memory that closed targets and old spares have taken. */
+  /** Gives back the memory that closed targets and unused records have taken. */
   sweep(): void {
-    this.pieces.limit(this.#account(this.#loadedBytes));
+    this.#account(this.#loadedBytes);
   }
 
   /** Returns the oldest timestamp that dedup remembers of any series that it holds back (Unix ms), or ∞. */
@@ -162,8 +175,8 @@ export class OpenTargets {
   /** Loads as many of some queued targets as fit, in one pass over the log. */
   async #load(queued: readonly OpenTarget[], position: Pick<Position, 'nowMs' | 'until'>): Promise<void> {
     const renumbered = this.#isRenumbered ? this.withStanding('loaded') : [];
-    for (const target of renumbered) target.unload(position.nowMs);
-    this.#numbering = this.pieces.targets.numbering;
+    for (const target of renumbered) target.unload({ kind: 'queued', sinceMs: position.nowMs });
+    this.#numbering = this.decoded.targets.numbering;
     const targets = [...renumbered, ...queued];
     const records = await this.recent.within(widestOf(targets.map(({ reach }) => reach)), position.until);
     const { admitted, bytes } = this.#admit(targets, records);
@@ -172,7 +185,8 @@ export class OpenTargets {
     if (!this.#isCovered) await this.#options.filter.lookBack(this.#key, this.#oldestMs);
     this.#oldestMs = Infinity;
     if (this.#isRenumbered) return this.#load(admitted, position);
-    for (const piece of await this.pieces.read(wanted, this.#account(bytes))) this.all.get(piece.key)?.add(piece);
+    this.#account(bytes);
+    for (const piece of await this.decoded.pieces(wanted)) this.all.get(piece.key)?.add(piece);
     for (const target of admitted) target.standing = { kind: 'loaded' };
   }
 
@@ -185,7 +199,7 @@ export class OpenTargets {
     for (const [, places] of placesOf(targets, records)) {
       for (const place of places) needs.set(place.key, (needs.get(place.key) ?? 0) + place.bytes);
     }
-    const limitBytes = this.#limitBytes;
+    const { limitBytes } = this;
     const mostBytes = this.#shareBytes + this.#options.budget.limits.sharedBytes;
     const admitted: OpenTarget[] = [];
     let bytes = this.#loadedBytes;
@@ -199,15 +213,10 @@ export class OpenTargets {
     return { admitted, bytes };
   }
 
-  /** Notes what the loaded targets take, and returns the room for spares. Those never borrow. */
-  #account(loadedBytes: number): number {
+  /** Notes what the loaded targets take, and leaves the rest of the share to decoded records. Those never borrow. */
+  #account(loadedBytes: number): void {
     this.#options.budget.lend(this.#borrower, loadedBytes - this.#shareBytes);
-    return this.#shareBytes - loadedBytes;
-  }
-
-  #unload(target: OpenTarget, nowMs: number): void {
-    const pieces = target.unload(nowMs);
-    if (!this.#isRenumbered) this.pieces.giveBack(pieces);
+    this.decoded.limit(this.#shareBytes - loadedBytes);
   }
 
   get #loadedBytes(): number {
@@ -217,15 +226,11 @@ export class OpenTargets {
   }
 
   get #shareBytes(): number {
-    return this.#options.budget.shareBytes(this.pieces.targets.table.size);
-  }
-
-  get #limitBytes(): number {
-    return this.#shareBytes + this.#options.budget.reserveBytes(this.#borrower);
+    return this.#options.budget.shareBytes(this.decoded.targets.table.size);
   }
 
   get #isRenumbered(): boolean {
-    return this.#numbering !== this.pieces.targets.numbering;
+    return this.#numbering !== this.decoded.targets.numbering;
   }
 
   get #isCovered(): boolean {

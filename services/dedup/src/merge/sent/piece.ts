@@ -1,20 +1,13 @@
 import { entryOf } from '@tandem/runtime/maps';
 
-import type { BodySamples } from '../../output/body-samples.ts';
 import { scrapeTimeMs } from '../../output/emitted-targets.ts';
+import { type Decoded, type Run, SAMPLE_BYTES } from './decoded.ts';
 import type { Listed } from './listed.ts';
 
-/** A sample takes its value and at most a row. With a timestamp of its own, it also takes that and a place in a cohort. */
-const SAMPLE_BYTES = 12;
+/** A sample with a timestamp of its own also takes that, and a place in a cohort. */
 const OWN_TIME_BYTES = 16;
 /** The objects around the samples of a piece. */
-const PIECE_BYTES = 400;
-
-/** Neighbouring samples in a body. */
-export interface Run {
-  readonly from: number;
-  readonly count: number;
-}
+const PIECE_BYTES = 600;
 
 /** Where the samples of one target lie in one record. */
 export interface Place {
@@ -39,8 +32,9 @@ export function placesIn(sent: Listed, isWanted: (key: number) => boolean): read
       runs: [],
       bytes: PIECE_BYTES,
     }));
-    place.runs.push({ from, count });
-    place.bytes += count * (SAMPLE_BYTES + (sent.scrapes[run] === undefined ? OWN_TIME_BYTES : 0));
+    const timestampMs = sent.scrapes[run]?.timestampMs;
+    place.runs.push({ from, count, timestampMs });
+    place.bytes += count * (SAMPLE_BYTES + (timestampMs === undefined ? OWN_TIME_BYTES : 0));
   }
   return places === undefined ? [] : [...places.values()];
 }
@@ -54,7 +48,6 @@ export class Piece {
   readonly key: number;
   readonly bytes: number;
   readonly length: number;
-  readonly lowestRow: number;
   readonly highestRow: number;
   readonly #values: Float64Array;
   /** Each of these lists is absent if the first sample tells about all. */
@@ -63,44 +56,47 @@ export class Piece {
   readonly #timestampsMs: Float64Array | undefined;
   readonly #markers: Uint8Array | undefined;
   readonly #firstPosition: number;
+  readonly #firstRow: number;
   readonly #firstMs: number;
   readonly #isFirstStale: boolean;
 
-  /** @param rows the row of each sample of the body, as far as it belongs to the place */
-  constructor({ sent, key, runs, bytes }: Place, body: BodySamples, rows: Int32Array) {
-    const first = runs[0]?.from ?? 0;
+  constructor({ sent, key, runs, bytes }: Place, decoded: Decoded) {
+    const { rows, values } = decoded;
+    const [first = { from: 0, count: 0, timestampMs: NaN }] = runs;
     const length = runs.reduce((sum, { count }) => sum + count, 0);
     this.sent = sent;
     this.key = key;
     this.bytes = bytes;
     this.length = length;
-    this.#firstPosition = first;
-    this.#firstMs = body.timestampMs(first);
-    this.#isFirstStale = body.isStale(first);
-    this.#positions = runs.length > 1 ? positionsOf(runs, length) : undefined;
+    this.#firstPosition = first.from;
+    this.#firstRow = rows[first.from] ?? 0;
+    this.#firstMs = decoded.timestampMs(first, first.from);
+    this.#isFirstStale = decoded.isStale(first.from);
     this.#values = new Float64Array(length);
-    const firstRow = rows[first] ?? 0;
-    let lowestRow = firstRow;
-    let highestRow = firstRow;
+    let highestRow = 0;
     let hasNeighbouringRows = true;
     let hasOneTimestamp = true;
     let hasOneKind = true;
-    for (let at = 0; at < length; at++) {
-      const position = this.position(at);
-      const row = rows[position] ?? 0;
-      this.#values[at] = body.value(position);
-      lowestRow = Math.min(lowestRow, row);
-      highestRow = Math.max(highestRow, row);
-      hasNeighbouringRows &&= row === firstRow + at;
-      hasOneTimestamp &&= body.timestampMs(position) === this.#firstMs;
-      hasOneKind &&= body.isStale(position) === this.#isFirstStale;
+    let at = 0;
+    for (const run of runs) {
+      for (let position = run.from; position < run.from + run.count; position++, at++) {
+        const row = rows[position] ?? 0;
+        this.#values[at] = values[position] ?? NaN;
+        highestRow = Math.max(highestRow, row);
+        hasNeighbouringRows &&= row === this.#firstRow + at;
+        hasOneTimestamp &&= decoded.timestampMs(run, position) === this.#firstMs;
+        hasOneKind &&= decoded.isStale(position) === this.#isFirstStale;
+      }
     }
-    this.lowestRow = lowestRow;
     this.highestRow = highestRow;
-    if (!hasNeighbouringRows) this.#rows = this.#filled(new Int32Array(length), (position) => rows[position] ?? 0);
+    if (runs.length > 1) this.#positions = filled(new Int32Array(length), runs, (position) => position);
+    if (!hasNeighbouringRows) this.#rows = filled(new Int32Array(length), runs, (position) => rows[position] ?? 0);
     if (!hasOneTimestamp)
-      this.#timestampsMs = this.#filled(new Float64Array(length), (position) => body.timestampMs(position));
-    if (!hasOneKind) this.#markers = this.#filled(new Uint8Array(length), (position) => Number(body.isStale(position)));
+      this.#timestampsMs = filled(new Float64Array(length), runs, (position, run) =>
+        decoded.timestampMs(run, position),
+      );
+    if (!hasOneKind)
+      this.#markers = filled(new Uint8Array(length), runs, (position) => Number(decoded.isStale(position)));
   }
 
   /** Whether its samples have one timestamp, and are all stale markers or none. */
@@ -118,7 +114,7 @@ export class Piece {
   }
 
   row(at: number): number {
-    return this.#rows === undefined ? this.lowestRow + at : (this.#rows[at] ?? 0);
+    return this.#rows === undefined ? this.#firstRow + at : (this.#rows[at] ?? 0);
   }
 
   timestampMs(at: number): number {
@@ -137,20 +133,16 @@ export class Piece {
   isStale(at: number): boolean {
     return this.#markers === undefined ? this.#isFirstStale : this.#markers[at] === 1;
   }
-
-  #filled<List extends Int32Array | Float64Array | Uint8Array>(
-    list: List,
-    valueAt: (position: number) => number,
-  ): List {
-    for (let at = 0; at < this.length; at++) list[at] = valueAt(this.position(at));
-    return list;
-  }
 }
 
-function positionsOf(runs: readonly Run[], length: number): Int32Array {
-  const positions = new Int32Array(length);
+function filled<List extends Int32Array | Float64Array | Uint8Array>(
+  list: List,
+  runs: readonly Run[],
+  valueAt: (position: number, run: Run) => number,
+): List {
   let at = 0;
-  for (const { from, count } of runs)
-    for (let position = from; position < from + count; position++) positions[at++] = position;
-  return positions;
+  for (const run of runs) {
+    for (let position = run.from; position < run.from + run.count; position++) list[at++] = valueAt(position, run);
+  }
+  return list;
 }

@@ -129,9 +129,14 @@ export class SampleReader {
 
   /** Keeps a record at hand for a while. */
   keep(entry: ReplicaRecord): void {
-    const { offset, value, timestampMs } = entry.record;
+    const { offset, key, value, timestampMs } = entry.record;
     if (this.#cache.has(offset)) return;
-    this.#cache.set(offset, entry);
+    // A record can be a view of a whole response of the broker, which it would keep in memory.
+    const isView = value !== null && value.buffer.byteLength > 2 * value.length;
+    const record = isView
+      ? { ...entry.record, key: key && new Uint8Array(key), value: new Uint8Array(value) }
+      : entry.record;
+    this.#cache.set(offset, { record, headers: entry.headers });
     this.#cachedBytes += value?.length ?? 0;
     this.evict(timestampMs);
   }

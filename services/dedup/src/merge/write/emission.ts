@@ -56,6 +56,13 @@ export class Emission {
     this.#select(row, sent, position, cause, 'samples').positions.push(position);
   }
 
+  /** Adds samples whose series get all their samples of this moment in the order of the log, and for one reason. */
+  addInOrder(sent: Listed, positions: readonly number[], cause: Cause): void {
+    const selection = this.#open(0, sent, cause, 'samples');
+    for (const position of positions) selection.positions.push(position);
+    this.samples += positions.length;
+  }
+
   /** @param sent a record with the series' labels */
   addMarker(row: number, sent: Listed, timestampMs: number, cause: Cause): void {
     const kind = `markers ${cause.origin.replica} ${cause.origin.seenMs}`;

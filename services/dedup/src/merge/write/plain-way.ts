@@ -57,7 +57,7 @@ function emitRecord(moment: Moment, sent: Listed, entry: ReplicaRecord | undefin
   const origin = originOf(moment, sent);
   const positions: number[] = [];
   table.setSource(sources.idOf(elected.epoch, elected.replica), origin.seenMs);
-  for (const piece of open.pieces.cut(places, entry && reader.decode(entry))) {
+  for (const piece of open.decoded.cut(sent, places, entry && reader.decode(entry))) {
     const target = targets.open(piece.key);
     for (let at = 0; at < piece.length; at++) {
       const sample = { sent, row: piece.row(at), timestampMs: piece.timestampMs(at), isStale: piece.isStale(at) };
