@@ -102,7 +102,9 @@ test('a reader that is slower than its distant broker returns to small fetches',
 });
 
 test('a read gets through a line that is too narrow for large fetches', async () => {
-  await readHistory(brokerAt(300, MIB), 4);
+  const broker = brokerAt(300, MIB);
+  await readHistory(broker, 4);
+  expect(broker.sent.length).toBeLessThan(16);
 });
 
 test('stalled readers share one budget, leave others a MiB a fetch, and give it back when they are aborted', async () => {
