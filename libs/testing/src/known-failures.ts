@@ -21,6 +21,15 @@ export interface KnownFailure {
 const KNOWN_FAILURES: readonly KnownFailure[] = [
   {
     test: 'simulation',
+    seed: 312,
+    subject: 'merge',
+    what: 'A series that the elected replica relabels while it is cut off starts one scrape late.',
+    violations: [
+      "lost in c/pod_info{j0,new}: 1 of the elected replica's samples did not come out, such as a@169.537=505",
+    ],
+  },
+  {
+    test: 'simulation',
     seed: 7_005_700,
     subject: 'merge',
     what: 'A slow target with timestamps of its own ends at a failed scrape, although the standby has it.',

@@ -1,11 +1,11 @@
 import type { MergeLimits } from './settings/settings.ts';
 
-/** A failover with scrapes every 15 s looks at about eleven samples of each series, which fit into a stream's share. */
+/** With scrapes every 15 s, the table looks at about ten samples of a series, which fit into a stream's share. */
 export const MERGE_LIMITS: MergeLimits = {
   streamBytes: 262_144,
   seriesBytes: 160,
   sharedBytes: 48 * 1_048_576,
-  tickSamples: 50_000,
+  tickSamples: 20_000,
 };
 
 /** A stream's part of the budget. It ends with the claim on the stream's partition. */

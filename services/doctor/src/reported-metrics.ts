@@ -15,6 +15,7 @@ export const REPORTED = [
   'tandem_dedup_dropped_samples_total',
   'tandem_dedup_rejected_records_total',
   'tandem_dedup_lost_to_retention_records_total',
+  'tandem_dedup_unmerged_samples_total',
   'tandem_dedup_claim_failures_total',
   'tandem_dedup_sudden_growth_series',
   'tandem_dedup_waiting_samples',

@@ -94,6 +94,11 @@ export class OutputView {
     return this.targets.rowsOf(this.recent(key), this.isLive);
   }
 
+  /** Returns one row for each kind of a target's live series. It must not be called while a record is being filtered. */
+  liveKinds(key: number): readonly number[] {
+    return this.targets.kindsOf(this.recent(key)).rows.filter(this.isLive);
+  }
+
   sourceOf(row: number): string | undefined {
     return this.sources.get(this.table.source(row))?.replica;
   }

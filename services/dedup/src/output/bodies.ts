@@ -84,7 +84,8 @@ export function runsOf(body: Body, limits: Limits): TargetRuns {
 
 /** Keeps only the samples at some positions. Series without any are removed together with their exemplars. */
 export function selectSamples(body: Body, limits: Limits, positions: readonly number[]): RewrittenBody | Failure {
-  const ascending = positions.toSorted((a, b) => a - b);
+  const isSorted = positions.every((position, at) => at === 0 || position > (positions[at - 1] ?? 0));
+  const ascending = isSorted ? positions : Array.from(Int32Array.from(positions).sort());
   return rewriteBody(body, limits, new SampleIndexFilter(true, ascending), true);
 }
 

@@ -16,7 +16,7 @@ import { mayBeOrphan } from './next-scrape.ts';
 /** The watermark waits for cohorts up to this interval and delay. Slower ones would stall it for minutes. */
 const WAITED_FOR_MS = 66_000;
 /** A tick may emit this many samples for each that has just arrived. */
-const CATCH_UP_FACTOR = 1.5;
+const CATCH_UP_FACTOR = 1.25;
 
 /** How the decisions of one moment leave a stream. */
 export interface Decided {

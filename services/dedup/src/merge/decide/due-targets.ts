@@ -37,7 +37,7 @@ export async function dueTargets(moment: Moment, evidence: Evidence): Promise<Du
       if (evidence.isAway || target?.isSilent === true) due.keys.add(key);
       if (evidence.isAway && target?.hasData === true) continue;
       if (isUpKey(key) && isFilledFrom(stock, key, evidence)) addScrape(due, key, stock, moment);
-      else if (target?.hasData !== true || (target.isSilent && view.liveRows(key).length === 0)) {
+      else if (target?.hasData !== true || (target.isSilent && view.liveKinds(key).length === 0)) {
         const addition =
           describesScrapes(key) && !isUpKey(key) ? 'early' : await evidence.additions.judge(key, replica);
         if (addition === 'allowed') addScrape(due, key, stock, moment);
@@ -77,8 +77,8 @@ function hasOverdueSeries(target: EmittedTarget, view: OutputView): boolean {
   let sharedMs: number | undefined;
   let isOverdue = false;
   target.isSilent = target.hasData;
-  for (let row = target.firstRow; row >= 0; row = targets.rowAfter(row)) {
-    if (!view.isRunning(row)) continue;
+  for (let row = target.firstRow, before = -1; row >= 0; before = row, row = targets.rowAfter(row)) {
+    if ((before >= 0 && table.isAlike(row, before)) || !view.isRunning(row)) continue;
     const seenMs = table.seenMs(row);
     const ownMs = table.intervalMs(row);
     const intervalMs = ownMs || (sharedMs ??= usualIntervalMs(target, view));

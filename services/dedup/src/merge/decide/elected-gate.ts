@@ -27,6 +27,8 @@ interface Finding {
   replacedMs?: number;
   /** The last report, and the time for which it was made. */
   report?: readonly [sinceMs: number, report: Report];
+  /** Whether the scrape of the last marker has succeeded. A failed one has a marker for each series. */
+  scraped?: readonly [markerMs: number, hasSucceeded: boolean];
   /** The rows of its `up`. */
   ups?: readonly number[];
   /** The timestamps at which this record has data of the target. */
@@ -173,6 +175,11 @@ export class ElectedGate implements SampleGate {
 
   /** Checks whether the output or this record has data of a target at a time, or an `up` that is not 0. */
   #hasScrapedAt(finding: Finding, timestampMs: number): boolean {
+    if (finding.scraped?.[0] !== timestampMs) finding.scraped = [timestampMs, this.#findScrape(finding, timestampMs)];
+    return finding.scraped[1];
+  }
+
+  #findScrape(finding: Finding, timestampMs: number): boolean {
     const { key } = finding;
     const target = this.#view.recent(key);
     const isThen = (scrapeMs: number): boolean => this.#view.isOfScrape(timestampMs, scrapeMs);

@@ -16,9 +16,7 @@ export async function unsettledTargets(
   const markedFromMs = situation.nowMs - longestIntervalMs(view) - 2 * QUEUES_APART_MS;
   await open.recent.cover(Math.min(newReachMs(situation), markedFromMs), until);
   const isOthers = (row: number): boolean => view.sourceOf(row) !== situation.elected && view.isRunning(row);
-  const supplied = new Set(
-    [...view.targets.all.keys()].filter((key) => view.targets.kindsOf(view.recent(key)).rows.some(isOthers)),
-  );
+  const supplied = new Set([...view.targets.all.keys()].filter((key) => view.liveKinds(key).some(isOthers)));
   const fromMs = isElection ? newReachMs(situation) : heldFromMs(situation);
   const mayWait = ({ arrivedMs, scrapes }: Listed): boolean =>
     arrivedMs >= fromMs || scrapes.some((scrape) => scrape === undefined || scrape.content === 'markers');

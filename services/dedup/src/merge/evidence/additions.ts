@@ -34,7 +34,7 @@ export class Additions {
     const { view, open, until, reader } = this.#moment;
     const { nowMs } = view.situation;
     const stock = open.recent.inventory.get(standby, key, nowMs);
-    const rows = view.liveRows(key);
+    const rows = view.liveKinds(key);
     if (stock === undefined || rows.some((row) => !view.table.hasEnded(row))) return 'early';
     if (stock.sinceMs > nowMs - DISCOVERY_MS && !this.isVisitor(standby)) return 'early';
     // The replicas of another cluster can have other names, so that none of them is ever elected here.

@@ -228,8 +228,8 @@ export class Evidence {
     for (const [key, target] of view.targets.all) {
       if (describesScrapes(key) || !target.hasData || target.source !== situation.elected) continue;
       const isOld = (row: number): boolean => view.isLive(row) && table.timestampsOf(row).length > 3;
-      if (view.targets.someRow(view.recent(key), isOld)) continue;
-      const firstMs = view.liveRows(key).reduce((least, row) => Math.min(least, table.oldestMs(row)), Infinity);
+      if (isOld(target.firstRow) || view.liveKinds(key).some(isOld)) continue;
+      const firstMs = view.liveKinds(key).reduce((least, row) => Math.min(least, table.oldestMs(row)), Infinity);
       const origin = firstMs === Infinity ? undefined : await this.#originOf(key);
       if (origin?.isScraped === true) begun.push([origin.job, firstMs]);
     }

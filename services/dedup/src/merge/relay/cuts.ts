@@ -36,7 +36,7 @@ export function evenTarget(key: number, view: OutputView): EvenTarget | undefine
   const { lastMs, seenMs, intervalMs, source } = emitted;
   const isRemoved = view.recent(upKeyOf(key))?.hasData === false;
   if (!emitted.isRunning || isRemoved || Math.abs(seenMs - lastMs) > DELIVERY_MS) return undefined;
-  const rows = view.targets.kindsOf(view.recent(key)).rows.filter(view.isRunning);
+  const rows = view.liveKinds(key).filter(view.isRunning);
   const wholeMs = rows.reduce((least, row) => Math.min(least, table.lastMs(row)), lastMs);
   const isEven = (row: number): boolean =>
     view.sourceOf(row) === source &&

@@ -7,7 +7,7 @@ import { DelayMeter } from '../../../src/process/threads/delay-meter.ts';
 
 test('the delays are the mean age of what dedup has lately committed, and the worst lag of each target', async () => {
   const metrics = createMetrics({ version: '1', processMetrics: false });
-  const { datedBytes, ageByteSeconds, takingOver } = metrics.instruments(DEDUP_METRICS);
+  const { datedBytes, ageByteSeconds, takingOver, reread } = metrics.instruments(DEDUP_METRICS);
   const { lagSeconds } = metrics.instruments(FORWARD_METRICS);
   const commit = (bytes: number, ageSeconds: number): void => {
     datedBytes.inc(bytes);
@@ -18,6 +18,10 @@ test('the delays are the mean age of what dedup has lately committed, and the wo
   takingOver.inc();
   expect(await meter.read()).toBe('rebuilding');
   takingOver.dec();
+  commit(1000, 1);
+  reread.inc(1001);
+  expect(await meter.read()).toBe('rebuilding');
+  reread.inc(1000);
   commit(900, 100);
   commit(100, 0);
   for (const [partition, lag] of [40, 2].entries()) lagSeconds.set({ target: 'vm', topic: 't', partition }, lag);
