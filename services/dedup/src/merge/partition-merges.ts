@@ -129,7 +129,7 @@ export class PartitionMerges {
     const { sampleReader, records } = this.#options;
     sampleReader.evict(nowMs);
     if (!this.all.some(({ isActive }) => isActive)) records.clear();
-    records.sweep((streamId) => this.#merges.has(streamId));
+    records.sweep((streamId) => this.#merges.get(streamId)?.open.shareBytes);
     return tickAll(due, { transaction, nowMs, offset: record.offset, until: record.offset + 1 });
   }
 

@@ -101,6 +101,6 @@ export function newReachMs({ nowMs, windowMs }: Situation): number {
 }
 
 /** Returns the log time before which no sample arrived that still waits for a decision, apart from stale markers. */
-export function heldFromMs({ nowMs, windowMs }: Situation): number {
+export function heldFromMs({ nowMs, windowMs }: Pick<Situation, 'nowMs' | 'windowMs'>): number {
   return nowMs - windowMs - 2 * QUEUES_APART_MS;
 }

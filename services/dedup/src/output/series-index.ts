@@ -146,6 +146,11 @@ export class SeriesIndex {
     }
   }
 
+  /** Returns the number of a key's series. */
+  sizeOf(key: string): number {
+    return this.#entries.get(key)?.targets.table.size ?? 0;
+  }
+
   get size(): number {
     let size = 0;
     for (const { targets } of this.#entries.values()) size += targets.table.size;

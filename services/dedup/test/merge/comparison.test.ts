@@ -1,16 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { SeriesTable } from '@tandem/prometheus/series';
-import type { SamplesHeaders } from '@tandem/records';
 
 import { Comparison, type Verdict } from '../../src/merge/decide/comparison.ts';
-import { Decoded } from '../../src/merge/sent/decoded.ts';
-import { Listed } from '../../src/merge/sent/listed.ts';
 import { OutputView } from '../../src/merge/output-view.ts';
 import { Part } from '../../src/merge/sent/part.ts';
 import { Piece } from '../../src/merge/sent/piece.ts';
-import { BodySamples } from '../../src/output/body-samples.ts';
 import { EmittedTargets } from '../../src/output/emitted-targets.ts';
 import { Sources } from '../../src/output/sources.ts';
+import { decodedScrape, listed } from './listed.ts';
 
 const INTERVAL_MS = 15_000;
 const LAST_MS = 100_000;
@@ -36,13 +33,6 @@ interface Cohort {
   readonly lagMs?: number;
 }
 
-function listed(replica: string, receivedAtMs: number, samples: number): Listed {
-  const record = { offset: receivedAtMs, timestampMs: receivedAtMs, key: null, value: null, headers: {} };
-  const pair = { cluster: 'c', replica };
-  const headers: SamplesHeaders = { tenant: 'user', protocol: '1.0', pair, samples, receivedAtMs, downTargets: [] };
-  return new Listed({ record, headers }, { keys: [0], counts: [samples] }, receivedAtMs);
-}
-
 function viewAt(nowMs: number): OutputView {
   const times = { nowMs, clockMs: nowMs, slowestMs: nowMs, electedFromMs: LAST_MS };
   const situation = { ...times, elected: 'b', replicas: [], windowMs: 120_000, fills: true, fillsUp: false };
@@ -52,18 +42,12 @@ function viewAt(nowMs: number): OutputView {
 function partsOf(replica: 'a' | 'b', series: readonly Copies[], lastMs: number, lagMs: number): readonly Part[] {
   const table = new SeriesTable();
   return [lastMs - 2 * INTERVAL_MS, lastMs - INTERVAL_MS, lastMs].map((timeMs, scrape) => {
-    const body = new BodySamples(series.length);
-    body.length = series.length;
-    for (const [row, copies] of series.entries()) {
-      body.words[4 * row] = table.rowOf(row, 0);
-      body.doubles[2 * row + 1] = timeMs;
-      body.doubles[body.valuesFrom + row] = copies[replica][scrape] ?? NaN;
-    }
+    const values = series.map((copies) => copies[replica][scrape] ?? NaN);
     const sent = listed(replica, timeMs + lagMs, series.length);
     return new Part(
       new Piece(
         { sent, key: 0, runs: [{ from: 0, count: series.length, timestampMs: timeMs }], bytes: 0 },
-        new Decoded(sent, body, table),
+        decodedScrape(sent, timeMs, values, table),
       ),
     );
   });

@@ -56,6 +56,7 @@ async function costOf(
   fleet: Fleet,
   limits: Partial<MergeLimits> = {},
   restartsAt: readonly number[] = [],
+  step = STEP,
 ): Promise<Cost> {
   const records = fleetRecords(fleet);
   const between = (from: number, until: number): readonly TestRecord[] =>
@@ -70,8 +71,8 @@ async function costOf(
     const metrics = createMetrics({ version: 'test', processMetrics: false });
     const service = createInstance({ log, leases: new ScriptedLeases(), settings, metrics });
     await service.start(new AbortController().signal);
-    for (; at < until; at += STEP) {
-      storage.append(TOPICS.samples, 0, between(at, at + STEP));
+    for (; at < until; at += step) {
+      storage.append(TOPICS.samples, 0, between(at, at + step));
       await waitFor(() => log.errors.length > 0 || storage.drained(TOPICS.samples), 'the records to be committed');
       expect(log.errors).toEqual([]);
       if (at >= EVENT_AT) pages.push(await metrics.render());
@@ -126,6 +127,17 @@ test('a restart reads the log as often for six clusters as for one', async () =>
   const six = await costOf({ ...HEALTHY, clusters: 6, pods: 10, series: 20, batch: 40 }, {}, [EVENT_AT]);
   expect(six.delivery).toEqual(WHOLE);
   expect(Math.max(one.rereadSeconds, six.rereadSeconds)).toBeLessThan(2.5 * EVENT_AT);
+});
+
+test('the list of records is not much longer in a backlog of an hour than in live traffic', async () => {
+  const small = { ...HEALTHY, pods: 2, series: 2, batch: 2 };
+  const limits = { streamBytes: 20_000 };
+  const live = await costOf({ ...small, seconds: 900 }, limits, [], 100);
+  // The backlog arrives at five times the pace of the scrapes, until it has caught up at 3,700 s.
+  const arrival = (_: string, at: number): number => (at < 100 ? at : 2980 + (at - 100) / 5);
+  const backlog = await costOf({ ...small, seconds: 3700, arrival }, limits, [], 100);
+  expect(backlog.delivery).toEqual(live.delivery);
+  expect(backlog.peakOf('series_bytes')).toBeLessThan(1.5 * live.peakOf('series_bytes'));
 });
 
 test('what a failover owes is spread over several ticks', async () => {

@@ -173,6 +173,7 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['loss to damage', running({ tandem_dedup_lost_to_retention_records_total: [{ quiet: 1 }], tandem_log_damaged_ranges: [{ value: 1 }] }), 'failing: Damage to the log, or retention, has removed samples before they were read.'],
   ['a disk that has room again', running({ tandem_log_disk_full: [{ labels: { path: '/data' }, value: 0 }] }), WELL],
   ['writes to a wrong path', running({ tandem_http_misdirected_writes_total: lately({ reason: 'unknown-path' }) }), 'failing: Remote writes go to a wrong path or service, and their samples are lost (unknown-path).'],
+  ['a merge over its budget', running({ tandem_dedup_unmerged_samples_total: [{ quiet: 1 }] }), 'warning: Dedup has left gaps, because filling them would have taken more memory than its budget.'],
   ['a wrong scheme', running({ tandem_http_client_errors_total: lately({ reason: 'http-to-tls-port' }) }), 'warning: A client uses the wrong scheme (http-to-tls-port). If it is a sender, its samples do not arrive.'],
   ['a slow client', running({ tandem_http_client_errors_total: lately({ reason: 'timeout' }) }), WELL],
   ['a cluster that explodes', running({ tandem_dedup_sudden_growth_series: [{ labels: { user: 't', cluster: 'eu' }, value: 9000 }] }), 'warning: The series of cluster eu have more than doubled within an hour.'],

@@ -3,10 +3,9 @@ import { CLOCKS_APART_MS, HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/promet
 
 import type { Emitted, OutputView } from '../output-view.ts';
 import { forEachSeries } from '../sent/by-series.ts';
-import type { Listed } from '../sent/listed.ts';
+import type { CounterFlags, Listed } from '../sent/listed.ts';
 import type { Part } from '../sent/part.ts';
 import type { Piece } from '../sent/piece.ts';
-import type { CounterFlags } from '../sent/sample-reader.ts';
 import type { Choice } from './next-scrape.ts';
 import { isBehind, isFarBelow, Values } from './values.ts';
 

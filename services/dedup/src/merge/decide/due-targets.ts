@@ -58,7 +58,7 @@ function isFilledFrom(stock: Stock, upKey: number, { reports }: Evidence): boole
 function addScrape({ keys }: Due, key: number, { sent, run }: Stock, { open, view }: Moment): void {
   const { nowMs } = view.situation;
   for (const other of keysOfScrape(key)) if (open.recent.inventory.get(sent.replica, other, nowMs)) keys.add(other);
-  const timestampMs = sent.scrapes[run]?.timestampMs;
+  const timestampMs = sent.scrapeOf(run)?.timestampMs;
   if (timestampMs === undefined || !isUpKey(key)) return;
   for (const other of open.recent.keysAt(sent.replica, timestampMs, sent.arrivedMs)) {
     if (open.recent.inventory.get(sent.replica, upKeyOf(other), nowMs) === undefined) keys.add(other);

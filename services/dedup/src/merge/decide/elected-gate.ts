@@ -185,9 +185,7 @@ export class ElectedGate implements SampleGate {
     const isThen = (scrapeMs: number): boolean => this.#view.isOfScrape(timestampMs, scrapeMs);
     if (target?.hasData === true && isThen(target.lastMs)) return true;
     if ((finding.dataMs ??= this.#dataTimesOf(key)).some(isThen)) return true;
-    const { runs, scrapes } = this.#sent;
-    const own = runs.keys.flatMap((other, run) => (other === upKeyOf(key) ? [scrapes[run]] : []));
-    const up = own.find((scrape) => scrape !== undefined && isThen(scrape.timestampMs));
+    const up = this.#sent.scrapesOf(upKeyOf(key)).find((scrape) => isThen(scrape.timestampMs));
     if (up !== undefined) return up.content !== 'zeros';
     return ['well', 'removed'].includes(this.#reports.at(upKeyOf(key), NaN, timestampMs));
   }

@@ -18,8 +18,7 @@ export async function unsettledTargets(
   const isOthers = (row: number): boolean => view.sourceOf(row) !== situation.elected && view.isRunning(row);
   const supplied = new Set([...view.targets.all.keys()].filter((key) => view.liveKinds(key).some(isOthers)));
   const fromMs = isElection ? newReachMs(situation) : heldFromMs(situation);
-  const mayWait = ({ arrivedMs, scrapes }: Listed): boolean =>
-    arrivedMs >= fromMs || scrapes.some((scrape) => scrape === undefined || scrape.content === 'markers');
+  const mayWait = (sent: Listed): boolean => sent.arrivedMs >= fromMs || sent.mayHaveEnds;
   const own = open.recent
     .since(Math.max(situation.electedFromMs, Math.min(fromMs, markedFromMs)))
     .filter((sent) => sent.replica === situation.elected && !sent.hasPassed && mayWait(sent));

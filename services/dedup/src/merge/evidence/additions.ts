@@ -107,7 +107,7 @@ export class Additions {
     const arrivals = new Map<number, number[]>();
     for (const sent of open.recent.since(view.situation.nowMs - RECENT_MS)) {
       for (const [run, key] of sent.replica === replica ? sent.runs.keys.entries() : []) {
-        if (!isUpKey(key) || sent.scrapes[run]?.content === 'markers') continue;
+        if (!isUpKey(key) || sent.scrapeOf(run)?.content === 'markers') continue;
         if (arrivals.get(key)?.push(sent.arrivedMs) === undefined) arrivals.set(key, [sent.arrivedMs]);
       }
     }

@@ -74,8 +74,8 @@ export class Reports {
   /** Checks whether the recent records show that a scrape of the elected replica has failed at a time, or since. */
   hasFailedSince(upKey: number, sinceMs: number): boolean {
     const { elected, nowMs } = this.#view.situation;
-    const hasZero = ({ replica, runs, scrapes }: Listed): boolean =>
-      replica === elected && scrapes.some((scrape, run) => runs.keys[run] === upKey && scrape?.content === 'zeros');
+    const hasZero = (sent: Listed): boolean =>
+      sent.replica === elected && sent.scrapesOf(upKey).some(({ content }) => content === 'zeros');
     return this.#open.recent.since(Math.max(nowMs - RECENT_MS, sinceMs)).some(hasZero);
   }
 
@@ -118,9 +118,7 @@ export class Reports {
     for (const sent of this.#open.recent.since(Math.max(nowMs - RECENT_MS, markerMs - FAR_AHEAD_MS))) {
       const nearestMs = Math.min(Math.max(markerMs, sent.oldestMs), sent.newestMs);
       if (sent.replica !== elected || !isThen(nearestMs)) continue;
-      const scrape = sent.scrapes.find(
-        (one, run) => sent.runs.keys[run] === upKey && one !== undefined && isThen(one.timestampMs),
-      );
+      const scrape = sent.scrapesOf(upKey).find(({ timestampMs }) => isThen(timestampMs));
       if (scrape !== undefined) return scrape.content;
     }
     return undefined;

@@ -3,10 +3,9 @@ import type { SeriesTable } from '@tandem/prometheus/series';
 
 import type { OutputView } from '../output-view.ts';
 import type { Decoded } from '../sent/decoded.ts';
-import type { Listed } from '../sent/listed.ts';
+import type { CounterFlags, Listed } from '../sent/listed.ts';
 import type { ListedScrape } from '../sent/listed-scrapes.ts';
 import { rowNumbers } from '../sent/row-numbers.ts';
-import type { CounterFlags } from '../sent/sample-reader.ts';
 
 /** Up to this share of the changed counters may be out of line, because some gauges have a counter's name. */
 const STRAY_SHARE = 0.05;

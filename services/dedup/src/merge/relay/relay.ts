@@ -5,10 +5,9 @@ import { inTurn } from '@tandem/runtime/time';
 
 import { type Moment, originOf } from '../moment.ts';
 import { type Decoded, decodedBytes } from '../sent/decoded.ts';
-import type { Listed } from '../sent/listed.ts';
+import type { CounterFlags, Listed } from '../sent/listed.ts';
 import { type ListedScrape, listedScrapes } from '../sent/listed-scrapes.ts';
 import type { Place } from '../sent/piece.ts';
-import type { CounterFlags } from '../sent/sample-reader.ts';
 import type { Situation } from '../situation.ts';
 import { RECENT_MS, SILENCE_MS } from '../waits.ts';
 import { Emission } from '../write/emission.ts';

@@ -22,7 +22,7 @@ export class Stock {
   }
 
   get content(): RunScrape['content'] {
-    return this.sent.scrapes[this.run]?.content ?? 'values';
+    return this.sent.scrapeOf(this.run)?.content ?? 'values';
   }
 }
 

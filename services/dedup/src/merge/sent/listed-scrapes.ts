@@ -30,7 +30,7 @@ export function listedScrapes(
       const key = keys[run] ?? 0;
       const fromMs = sinceMs.get(key) ?? Infinity;
       if (sent.newestMs < fromMs) continue;
-      const described = sent.scrapes[run];
+      const described = sent.scrapeOf(run);
       if (described !== undefined && described.timestampMs < fromMs) continue;
       if (
         described === undefined ||

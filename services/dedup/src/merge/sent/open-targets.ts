@@ -60,9 +60,13 @@ export class OpenTargets {
     return [...this.all.values()].reduce((sum, { samples }) => sum + samples, this.decoded.samples);
   }
 
+  get shareBytes(): number {
+    return this.#options.budget.shareBytes(this.#options.state.index.sizeOf(this.#key));
+  }
+
   /** The memory that the stream may take now. */
   get limitBytes(): number {
-    return this.#shareBytes + this.#options.budget.reserveBytes(this.#borrower);
+    return this.shareBytes + this.#options.budget.reserveBytes(this.#borrower);
   }
 
   withStanding(kind: Standing['kind']): readonly OpenTarget[] {
@@ -200,7 +204,7 @@ export class OpenTargets {
       for (const place of places) needs.set(place.key, (needs.get(place.key) ?? 0) + place.bytes);
     }
     const { limitBytes } = this;
-    const mostBytes = this.#shareBytes + this.#options.budget.limits.sharedBytes;
+    const mostBytes = this.shareBytes + this.#options.budget.limits.sharedBytes;
     const admitted: OpenTarget[] = [];
     let bytes = this.#loadedBytes;
     for (const target of targets.toSorted(byTurn)) {
@@ -215,18 +219,14 @@ export class OpenTargets {
 
   /** Notes what the loaded targets take, and leaves the rest of the share to decoded records. Those never borrow. */
   #account(loadedBytes: number): void {
-    this.#options.budget.lend(this.#borrower, loadedBytes - this.#shareBytes);
-    this.decoded.limit(this.#shareBytes - loadedBytes);
+    this.#options.budget.lend(this.#borrower, loadedBytes - this.shareBytes);
+    this.decoded.limit(this.shareBytes - loadedBytes);
   }
 
   get #loadedBytes(): number {
     let bytes = 0;
     for (const target of this.all.values()) bytes += target.bytes;
     return bytes;
-  }
-
-  get #shareBytes(): number {
-    return this.#options.budget.shareBytes(this.decoded.targets.table.size);
   }
 
   get #isRenumbered(): boolean {

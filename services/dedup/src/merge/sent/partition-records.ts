@@ -1,4 +1,4 @@
-import { isFarAhead } from '@tandem/prometheus/series';
+import { CLOCKS_APART_MS, isFarAhead } from '@tandem/prometheus/series';
 import type { TargetRuns } from '@tandem/remote-write';
 import { entryOf } from '@tandem/runtime/maps';
 
@@ -6,6 +6,7 @@ import { isTakenBack, setsClockBack } from '../../log-time.ts';
 import type { OutputOptions } from '../../output/deduped-output.ts';
 import type { ReplicaRecord } from '../../replica-record.ts';
 import type { Reach } from '../reach.ts';
+import { heldFromMs } from '../situation.ts';
 import { Listed } from './listed.ts';
 import { offsetBefore, readSlices, streamEntryOf } from './read-again.ts';
 import { RecentRecords } from './recent-records.ts';
@@ -58,14 +59,21 @@ export class PartitionRecords {
     for (const recent of this.#byStream.values()) recent.sweep(Infinity);
   }
 
-  /** Forgets old records, and the empty lists that are not in use. */
-  sweep(isInUse: (streamId: string) => boolean): void {
+  /**
+   * Forgets old records, and the empty lists that are not in use.
+   *
+   * @param shareOf returns a stream's share of the budget in bytes, or nothing if it has no merge
+   */
+  sweep(shareOf: (streamId: string) => number | undefined): void {
     const { nowMs } = this.#options.state.elections;
     if (nowMs < this.#sweptAtMs + SWEEP_EVERY_MS) return;
     this.#sweptAtMs = nowMs;
+    const keptFromMs = heldFromMs({ nowMs, windowMs: this.#options.state.activeSettings.current.seamWindowMs });
     for (const [streamId, recent] of this.#byStream) {
       recent.sweep(nowMs - LISTED_MS);
-      if (recent.first === undefined && !isInUse(streamId)) this.#byStream.delete(streamId);
+      const shareBytes = shareOf(streamId);
+      if (recent.memoryBytes > (shareBytes ?? 0)) recent.thin(LISTED_MS + CLOCKS_APART_MS, keptFromMs);
+      if (recent.first === undefined && shareBytes === undefined) this.#byStream.delete(streamId);
     }
   }
 

@@ -32,7 +32,7 @@ export function placesIn(sent: Listed, isWanted: (key: number) => boolean): read
       runs: [],
       bytes: PIECE_BYTES,
     }));
-    const timestampMs = sent.scrapes[run]?.timestampMs;
+    const timestampMs = sent.scrapeOf(run)?.timestampMs;
     place.runs.push({ from, count, timestampMs });
     place.bytes += count * (SAMPLE_BYTES + (timestampMs === undefined ? OWN_TIME_BYTES : 0));
   }

@@ -6,6 +6,10 @@ import { RECENT_MS } from '../waits.ts';
 import { Inventory } from './inventory.ts';
 import type { Listed } from './listed.ts';
 
+/** The memory of a listed record, and of each of its runs. */
+const RECORD_BYTES = 400;
+const RUN_BYTES = 24;
+
 /** Lists a stream's recent records by their headers. */
 export class RecentRecords {
   /** What each replica has, by these records. */
@@ -26,7 +30,7 @@ export class RecentRecords {
   }
 
   get memoryBytes(): number {
-    return this.#listed.reduce((sum, { runs }) => sum + 24 * runs.keys.length, 0);
+    return this.#listed.reduce((sum, { runs }) => sum + RECORD_BYTES + RUN_BYTES * runs.keys.length, 0);
   }
 
   /** Lists the stream's newest record. */
@@ -96,6 +100,26 @@ export class RecentRecords {
     this.#listed = this.#listed.slice(this.#indexFrom(fromMs));
     this.extendedFromMs = Math.max(this.extendedFromMs, fromMs);
     this.inventory.sweep(fromMs);
+  }
+
+  /**
+   * Forgets the records of a backlog that their replica has since passed by more than a span, unless they arrived from
+   * a log time on. Two hours that arrive in twenty minutes then take no more memory than live traffic.
+   */
+  thin(spanMs: number, keptFromMs: number): void {
+    const newest = new Map<string, number>();
+    const reachedMs = this.#listed.map(({ replica, newestMs, arrivedMs }) => {
+      const untilMs = Math.max(newest.get(replica) ?? -Infinity, Math.min(newestMs, arrivedMs));
+      newest.set(replica, untilMs);
+      return untilMs;
+    });
+    const kept = this.#listed.filter(
+      ({ replica, arrivedMs }, at) =>
+        arrivedMs >= keptFromMs || (reachedMs[at] ?? 0) >= (newest.get(replica) ?? 0) - spanMs,
+    );
+    // What was forgotten must not be read again.
+    if (kept.length < this.#listed.length) this.extendedFromMs = -Infinity;
+    this.#listed = kept;
   }
 
   #indexFrom(fromMs: number): number {

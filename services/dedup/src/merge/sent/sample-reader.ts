@@ -8,7 +8,7 @@ import { bodyOf, type OutputOptions } from '../../output/deduped-output.ts';
 import type { ReplicaRecord } from '../../replica-record.ts';
 import { fetchListed } from './fetch-listed.ts';
 import type { Stock } from './inventory.ts';
-import type { Listed } from './listed.ts';
+import type { CounterFlags, Listed } from './listed.ts';
 import { streamEntryOf } from './read-again.ts';
 
 /** The newest bodies with samples of open targets stay in memory, because those are likely to be emitted soon. */
@@ -32,9 +32,6 @@ export interface Fetched {
   readonly sent: Listed;
   readonly entry: ReplicaRecord | undefined;
 }
-
-/** Tells whether the sample at a position of a record is declared a counter. */
-export type CounterFlags = (sent: Listed, position: number) => boolean;
 
 /** Finds and decodes the records of a partition of `samples`. */
 export class SampleReader {
