@@ -11,6 +11,7 @@ const LONGEST = [
   'aggregates/aggregates',
   'chaos/members',
   'chaos/alerts-kafka',
+  'paging/paging',
   'upgrade/rolling',
   'upgrade/stored-e9a8ea2f',
   'upgrade/stored-7b0213ac',

@@ -30,7 +30,7 @@ const BUILD_STEP: ReleaseCheck = { title: 'Build', command: 'npm run build && np
 /** This step needs the machine to itself. An even seed gives each scenario the other log than `.ci/run`. */
 function chaosStep(seed: number): ReleaseCheck {
   const files =
-    'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills test/chaos/namespaces kill.chaos';
+    'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills test/chaos/namespaces kill.chaos paging.release';
   return {
     title: 'Chaos',
     command: `TANDEM_SEED=${seed} TANDEM_RUNS=2 npm test -- --lane=chaos --lane=release ${files}`,
