@@ -4,6 +4,8 @@ web:
   allowed_origins: []
 storage:
   path: /var/lib/tandem # the units cannot keep data anywhere else
+alerts:
+  drop_labels: [__replica__] # your replica label, so that a pair pages once through tandem@alerts
 forward:
   targets:
     - name: store

@@ -91,13 +91,16 @@ services:
     command: [console]
     ports: ['127.0.0.1:9465:9465']
 
+  # These two depend on nothing, so that they also page while Kafka is down.
   alerts-1:
-    <<: *tandem
+    extends: { file: ../common/services.yaml, service: tandem }
+    volumes: ['./tandem.yaml:/etc/tandem/tandem.yaml:ro', 'alerts-1:/var/lib/tandem']
     command: [alerts, --cluster.peer-name=alerts-1, '--web.external-url=http://localhost:9093']
     ports: ['127.0.0.1:9093:9093']
 
   alerts-2:
-    <<: *tandem
+    extends: { file: ../common/services.yaml, service: tandem }
+    volumes: ['./tandem.yaml:/etc/tandem/tandem.yaml:ro', 'alerts-2:/var/lib/tandem']
     command: [alerts, --cluster.peer-name=alerts-2, '--web.external-url=http://localhost:9094']
     ports: ['127.0.0.1:9094:9093']
 
@@ -159,6 +162,8 @@ networks:
 volumes:
   kafka:
   redis:
+  alerts-1:
+  alerts-2:
   prometheus-a:
   prometheus-b:
   victoria:

@@ -28,7 +28,7 @@ files: {}
 existingSecrets: []
 existingConfigMaps: []
 
-# On Kafka, runs `tandem topics create` before each pod starts.
+# On Kafka, runs `tandem topics create` before each pod starts, except those of alerts.
 createTopics: true
 
 # On Kafka, the label of a pod that holds its zone. It becomes stream.kafka.client_rack, to read from a near replica.
@@ -108,6 +108,9 @@ forward:
 # Runs if config.alerts.config_file is set.
 alerts:
   # replicas: 2
+  # With a volume, even a pod that is replaced while Kafka is down knows the silences. Kubernetes does not let an upgrade
+  # change this, so first delete the StatefulSet with --cascade=orphan.
+  # persistence: { enabled: true, storageClass: '', size: 1Gi }
   pod: {}
 
 # Runs unless config.console.mode is disabled.

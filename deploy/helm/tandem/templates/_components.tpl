@@ -81,6 +81,7 @@ labels: {{- mergeOverwrite (include "tandem.labels" $root | fromYaml) (last . | 
     "sendersService" (and (gt $sendersPort 0) (has . (list "up" "ingest")) | ternary (print $fullname "-senders") "")
     "serves" (get $serves . | default list)
     "replicas" (hasKey $own "replicas" | ternary $own.replicas (include "tandem.defaultReplicas" . | int))
+    "persistence" (eq . "up" | ternary $.Values.persistence ($own.persistence | default dict))
     "autoscaling" ($own.autoscaling | default dict)
     "pod" (mergeOverwrite (deepCopy $.Values.pod) $own.pod)
   ) -}}

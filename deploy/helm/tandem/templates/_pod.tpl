@@ -4,7 +4,8 @@
 {{- $component := last . -}}
 {{- $values := $root.Values -}}
 {{- $pod := $component.pod -}}
-{{- $createsTopics := and $values.createTopics (eq (dig "stream" "driver" "" $values.config) "kafka") -}}
+{{- /* The alerts service has to start while Kafka is down. It waits for the topics that the other pods create. */ -}}
+{{- $createsTopics := and $values.createTopics (ne $component.command "alerts") (eq (dig "stream" "driver" "" $values.config) "kafka") -}}
 {{- $annotations := dict "kubectl.kubernetes.io/default-container" "tandem" -}}
 {{- if $values.scrapeAnnotations -}}
   {{- $_ := merge $annotations (dict
@@ -84,13 +85,13 @@ spec:
         secretName: {{ include "tandem.fullname" $root }}-config
     - name: tmp
       emptyDir: {}
-    {{- if or (eq $values.mode "split") (not $values.persistence.enabled) }}
+    {{- if not $component.persistence.enabled }}
     - name: data
       emptyDir: {}
-    {{- else if $values.persistence.existingClaim }}
+    {{- else if $component.persistence.existingClaim }}
     - name: data
       persistentVolumeClaim:
-        claimName: {{ quote $values.persistence.existingClaim }}
+        claimName: {{ quote $component.persistence.existingClaim }}
     {{- end }}
     {{- range $index, $name := $values.existingSecrets }}
     - name: secret-{{ $index }}

@@ -26,7 +26,7 @@
   (list (and ($values.ingress).sendersHosts (not ($values.ingress).hosts)) (list "ingress.expose") "needs ingress.hosts")
   (list (not $values.prometheusRule.file) (list "prometheusRule") "needs prometheusRule.file")
 -}}
-{{- range list "ingress" "serviceMonitor" "networkPolicy" "ingest.autoscaling" "dedup.autoscaling" "rollup.autoscaling" "forward.autoscaling" -}}
+{{- range list "ingress" "serviceMonitor" "networkPolicy" "alerts.persistence" "ingest.autoscaling" "dedup.autoscaling" "rollup.autoscaling" "forward.autoscaling" -}}
   {{- $switch := $values -}}
   {{- range splitList "." . }}{{ $switch = get $switch . | default dict }}{{ end -}}
   {{- $rules = append $rules (list (not (hasKey $switch "enabled")) (list .) (printf "needs %s.enabled" .)) -}}

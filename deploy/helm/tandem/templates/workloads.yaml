@@ -18,8 +18,8 @@ spec:
   selector:
     matchLabels: {{- toYaml .selector | nindent 6 }}
   template: {{- include "tandem.pod" (list $ .) | nindent 4 }}
-  {{- $volume := $.Values.persistence }}
-  {{- if and (eq .command "up") $volume.enabled (not $volume.existingClaim) }}
+  {{- $volume := .persistence }}
+  {{- if and $volume.enabled (not $volume.existingClaim) }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
@@ -32,6 +32,6 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: {{ $volume.size }}
+            storage: {{ $volume.size | default "1Gi" }}
   {{- end }}
 {{- end }}

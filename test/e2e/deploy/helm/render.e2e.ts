@@ -36,6 +36,14 @@ describeWith('the Helm chart', () => {
     expect(configOf(manifests)).toMatchObject({ alerts: { drop_labels: ['prometheus_replica', 'site'] } });
   });
 
+  test('lets alerts start without Kafka, and adds no volume claim, which an upgrade could not', async () => {
+    const workloads = workloadsOf(await render({ example: 'split' }));
+    const alone = workloads.filter(({ spec }) => spec.template.spec.initContainers === undefined);
+    expect(alone.map(({ metadata, spec }) => [metadata.name, spec.volumeClaimTemplates])).toEqual([
+      ['tandem-alerts', undefined],
+    ]);
+  });
+
   test('asks for the image of this version of Tandem', () => {
     const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
     const chart: unknown = parse(readFileSync(join(HELM_FOLDER, 'tandem', 'Chart.yaml'), 'utf8'));
