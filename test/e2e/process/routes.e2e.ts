@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { type DocumentedRoute, documentedRoutes, launchTandem, type TandemPeer } from '@tandem/testing';
+import { type DocumentedRoute, documentedRoutes, launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
 
 const HTTP_ROUTES = documentedRoutes();
 const PROCESSES = [
@@ -82,4 +82,19 @@ describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
   test('exits with 0 on SIGTERM', async () => {
     expect(await tandem.stop()).toEqual({ code: 0, signal: null });
   });
+});
+
+test('the link of an alert from a separate rollup leads to the console', async () => {
+  const folder = tempDir('rule-link');
+  const options = { dir: folder.path, config: "rollup: { federate: { match: ['up'] } }" };
+  const rollup = await launchTandem({ ...options, command: 'rollup' });
+  const alone = await (await fetch(rollup.url)).text();
+  const viewer = await launchTandem({ ...options, command: 'console' });
+  try {
+    expect(alone).toContain('Start "tandem console"');
+    await until(async () => (await fetch(rollup.url)).url === `${viewer.url}/`, { what: 'the redirect' });
+  } finally {
+    await Promise.all([rollup.stop(), viewer.stop()]);
+    await folder.remove();
+  }
 });

@@ -18,6 +18,7 @@ import { securityOf } from '../../setup/security.ts';
 import { assembleProcess, type ProcessCore, type ProcessParts, type TandemProcess } from '../assemble.ts';
 import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
+import { consoleRedirect } from './console-redirect.ts';
 import { EncodingSwitch } from './encoding-switch.ts';
 import { OlderReaders } from './older-readers.ts';
 import { RunningConfig } from './reload.ts';
@@ -128,7 +129,8 @@ async function pipelineParts(
       logger: logger.child({ component: 'findings' }),
     },
   );
-  const ofConsole = options.console?.(context) ?? [];
+  const toConsole = options.services.includes('rollup') ? [consoleRedirect(context.instances)] : [];
+  const ofConsole = options.console?.(context) ?? toConsole;
   // The alerts API, whose routes take any method, accepts only JSON and has its own rules for other origins.
   const routes = [...ofConsole, ...built.routes, reloadRoute({ enabled: config.web.enable_lifecycle, reload })].map(
     (route) => (route.method === 'POST' ? refusingForgedPosts(route, config.web.external_url) : route),
