@@ -42,14 +42,17 @@ export const ALERTS_OPERATIONS: readonly Operation<StreamConfig>[] = [
   operation({
     group: CHECK,
     name: 'alerts',
-    summary: 'check alertmanager.yml files, test alert routing and preview notifications',
-    examples: [`tandem check alerts alertmanager.yml --route 'alertname=Down,job=node'`],
+    summary: 'check alertmanager.yml files, test routes, and preview or send notifications',
+    examples: [
+      `tandem check alerts alertmanager.yml --route 'alertname=Down,job=node'`,
+      'tandem check alerts alertmanager.yml --send --receiver=team',
+    ],
     note:
       'Prints the same report as "amtool check-config", and also warns about templates that fail for a sample ' +
       'group. With --route it prints the receivers an alert goes to, then each route it takes. With --render and ' +
-      '--route it prints what those receivers would get. Nothing is sent.',
+      '--route it prints what those receivers would get. Only --send sends anything.',
     role: 'local',
-    json: 'with --route or --render, print JSON',
+    json: 'with --route, --render or --send, print JSON',
     parameters: CHECK_ALERTS,
     load: async () => (await import('./check/alerts.ts')).checkAlerts,
   }),

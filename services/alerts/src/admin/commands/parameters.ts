@@ -40,7 +40,9 @@ export const CHECK_ALERTS = {
   tree: takes.switch('--tree', 'draw the routing tree, or only the matching routes with --route'),
   print: takes.switch('--print', 'print the configuration with defaults filled in and secrets masked'),
   render: takes.switch('--render', 'print notifications for a sample group; exit with 1 if a template fails'),
-  receiver: takes.text('--receiver <name>', 'with --render, only this receiver'),
+  send: takes.switch('--send', 'send a real test notification and print the answers; exit with 1 if it fails'),
+  resolved: takes.switch('--resolved', 'with --send, report the test alert as resolved'),
+  receiver: takes.text('--receiver <name>', 'with --render or --send, only this receiver'),
   features: {
     ...takes.text('--enable-feature <name>', 'matcher syntax'),
     offers: ['classic-mode', 'utf8-strict-mode'],

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { runTandem, tempDir } from '@tandem/testing';
+import { runTandem, tempDir, Webhook } from '@tandem/testing';
 
 const folder = tempDir('sample-notifications');
 afterAll(() => folder.remove());
@@ -43,6 +43,25 @@ function check(...args: readonly string[]): ReturnType<typeof runTandem> {
 }
 
 describe('tandem check alerts', () => {
+  it('sends a test notification through the routes or to a named receiver, and prints the answer', async () => {
+    const webhook = await Webhook.start();
+    const receivers = ['ops', 'db', 'unused'].map((name) => ({ name, webhook_configs: [{ url: webhook.url }] }));
+    const route = { receiver: 'ops', routes: [{ receiver: 'db', matchers: ['team=db'] }] };
+    writeFileSync(path.join(folder.path, 'real.yml'), JSON.stringify({ route, receivers }));
+    const routed = await check('real.yml', '--send', '--route=team=db');
+    webhook.behave(() => 401);
+    const named = await check('real.yml', '--send', '--resolved', '--receiver=unused');
+    await webhook.stop();
+    expect([routed, named].map(({ exit, output }) => [exit.code, output.trim()])).toEqual([
+      [0, 'db, webhook_configs[0]: sent: 200 OK'],
+      [1, 'unused, webhook_configs[0]: failed: unexpected status code 401'],
+    ]);
+    expect(webhook.about('TandemTest')).toMatchObject([
+      { status: 'firing' },
+      { status: 'resolved', groupKey: 'test/{}:{}' },
+    ]);
+  });
+
   it('renders every receiver for a group of its route, without secrets', async () => {
     const { exit, output } = await check('good.yml', '--render');
     expect(exit.code).toBe(0);

@@ -1,6 +1,7 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import type { LocalArguments } from '@tandem/admin/operation/operation';
 import { formatJson } from '@tandem/admin/terminal/output';
+import { printable } from '@tandem/admin/text/words';
 import { buildRoutes, type LabelSet, type MatcherMode, type Route, TimeIntervals } from '@tandem/alertmanager';
 import {
   type AlertmanagerConfig,
@@ -18,22 +19,26 @@ import {
   checkIntegrations,
   isUsable,
   MATCHER_MODES,
+  readAlertsConfigFile,
 } from '../../../setup/alerts-file.ts';
 import { SampleNotifications } from '../../check/sample-notifications.ts';
+import { sendTestNotifications } from '../../check/test-notifications.ts';
 import type { CHECK_ALERTS } from '../parameters.ts';
 import { isExpected, matchingTree, parseAlertLabels, routeTree, testRoute } from './alert-routes.ts';
 import { sampleReport } from './sample-report.ts';
 
 type CheckAlertsFlags = LocalArguments<typeof CHECK_ALERTS>;
 
-/** Runs `tandem check alerts`. Returns 1 if a file is invalid, or `--verify` or `--render` fails. */
-export function checkAlerts(flags: CheckAlertsFlags): number {
+/** Runs `tandem check alerts`. Returns 1 if a file is invalid, or `--verify`, `--render` or `--send` fails. */
+export function checkAlerts(flags: CheckAlertsFlags): number | Promise<number> {
   const { files } = flags;
   const mode = parseMatcherMode(flags.features ?? '');
-  if (flags.render) return renderFile(files, flags, mode);
+  if (flags.send) return sendTest(flags, mode);
+  if (flags.resolved) throw usage('--resolved requires --send');
+  if (flags.render) return renderFile(flags, mode);
   const hasJson = flags.route !== undefined && !flags.tree && !flags.print;
   if (flags.receiver !== undefined || (flags.json && !hasJson)) {
-    throw usage('--receiver, --json and -o json|yaml require --render. JSON also works with --route alone');
+    throw usage('--receiver, --json and -o json|yaml require --render or --send. JSON also works with --route alone');
   }
   if (isInspection(flags)) return inspectFile(files, flags, mode);
   if (flags.verify !== undefined || flags.at !== undefined) throw usage('--verify and --at require --route');
@@ -70,11 +75,37 @@ function sampleErrors(checked: CheckedFile): readonly string[] {
   return [...errors].map((error) => `${file}: ${error} (for a sample group)`);
 }
 
-function renderFile(files: readonly string[], flags: CheckAlertsFlags, mode: MatcherMode): number {
-  const [file, ...others] = files;
-  if (file === undefined || others.length > 0) throw usage('--render takes one file');
-  const other = (['verify', 'at', 'tree', 'print'] as const).find((name) => (flags[name] ?? false) !== false);
-  if (other !== undefined) throw usage(`--render cannot be combined with --${other}`);
+/** Returns the file of an action that takes one, and none of the flags of the other actions. */
+function fileFor(action: 'render' | 'send', flags: CheckAlertsFlags): string {
+  const [file, ...others] = flags.files;
+  if (file === undefined || others.length > 0) throw usage(`--${action} takes one file`);
+  const rivals = ['verify', 'at', 'tree', 'print', 'render'] as const;
+  const other = rivals.find((name) => name !== action && (flags[name] ?? false) !== false);
+  if (other !== undefined) throw usage(`--${action} cannot be combined with --${other}`);
+  return file;
+}
+
+function checkReceiver({ receivers }: AlertmanagerConfig, receiver: string | undefined): void {
+  const names = receivers.map(({ name }) => name);
+  if (receiver === undefined || names.includes(receiver)) return;
+  throw usage(`--receiver: expected one of ${names.join(', ')}, got "${receiver}"`);
+}
+
+async function sendTest(flags: CheckAlertsFlags, mode: MatcherMode): Promise<number> {
+  const { config, templates } = readAlertsConfigFile(fileFor('send', flags), mode);
+  checkReceiver(config, flags.receiver);
+  const labels = flags.route === undefined ? new Map<string, string>() : routeFlag(flags.route, mode);
+  const results = await sendTestNotifications({ ...flags, config, templates, labels, nowMs: Date.now() });
+  const lines = results.map(({ receiver, integration, outcome, answer }) =>
+    printable(`${receiver}${integration === null ? '' : `, ${integration}`}: ${outcome}: ${answer}`),
+  );
+  console.log(flags.json ? formatJson({ results }) : lines.join('\n'));
+  const outcomes = new Set(results.map(({ outcome }) => outcome));
+  return outcomes.has('sent') && !outcomes.has('failed') ? EXIT_CODES.clean : EXIT_CODES.failed;
+}
+
+function renderFile(flags: CheckAlertsFlags, mode: MatcherMode): number {
+  const file = fileFor('render', flags);
   const checked = checkAlertsFile(file, mode);
   const samples = renderSamples(checked, flags, mode);
   const inFile = (lines: Iterable<string>): string[] => Array.from(lines, (line) => `${file}: ${line}`);
@@ -96,10 +127,7 @@ function renderSamples(
   if (config === undefined || templates === undefined || templateProblems.length > 0) {
     return { notifications: [], errors: new Set(), warnings: new Set() };
   }
-  const names = config.receivers.map(({ name }) => name);
-  if (receiver !== undefined && !names.includes(receiver)) {
-    throw usage(`--receiver: expected one of ${names.join(', ')}, got "${receiver}"`);
-  }
+  checkReceiver(config, receiver);
   const labels = route === undefined ? undefined : routeFlag(route, mode);
   return new SampleNotifications(config, templates, { nowMs: Date.now(), labels, receiver });
 }
