@@ -18,7 +18,7 @@ const STEP_MS = 2000;
 const INTERVAL_MS = 10_000;
 /** The failing webhook is slow, so that concurrent requests would overlap. */
 const SLOW_ANSWER_MS = 400;
-/** Another instance may take over after the flush deadline, which is `group_interval` plus the wait. */
+/** Another instance may take over once the claim has expired and its own turn has come. */
 const TAKEN_OVER_MS = INTERVAL_MS + 3 * STEP_MS + 30_000;
 
 const describeWith = await requires(kafkaProcess);
@@ -73,7 +73,7 @@ describeWith('three instances of tandem alerts on Kafka', () => {
     expect(first?.sender).not.toBe('a');
   });
 
-  test('another instance takes over after the deadline if the sender is killed mid-request', async () => {
+  test('another instance takes over if the sender is killed mid-request', async () => {
     let release = (): void => undefined;
     const thinking = new Promise<number>((resolve) => (release = () => resolve(200)));
     behave('KilledDuring', ({ sender }) => (sender === 'a' ? thinking : 200));
@@ -86,7 +86,7 @@ describeWith('three instances of tandem alerts on Kafka', () => {
     expect(second?.sender).not.toBe('a');
   });
 
-  test('no instance repeats a notification before the deadline if the sender is killed right after sending', async () => {
+  test('no instance repeats a notification before the claim has expired if the sender is killed right after sending', async () => {
     await postAlert(fleet.of('b'), 'KilledAfter');
     const [first] = await webhook.waitForDeliveries('KilledAfter', 1);
     await fleet.of(first?.sender ?? '').process.kill();

@@ -62,6 +62,8 @@ export interface Silence {
   readonly endsAtMs: number;
   readonly createdBy: string;
   readonly comment: string;
+  /** Present while the silence may be known only to one instance. */
+  readonly warning?: string | undefined;
 }
 
 /** `unused` silences are active, but match no alert. `current` ones are active or pending. */

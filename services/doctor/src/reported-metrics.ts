@@ -85,6 +85,9 @@ export const REPORTED = [
   'tandem_config_awaiting_restart',
   'alertmanager_config_last_reload_successful',
   'alertmanager_notifications_failed_total',
+  'tandem_alerts_failing_notifications',
+  'tandem_alerts_replica_label_alerts_total',
+  'tandem_alerts_local_copy_errors_total',
 ] as const;
 
 export type MetricName = (typeof REPORTED)[number];

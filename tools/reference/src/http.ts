@@ -123,8 +123,9 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     path: '/api/v2/silences',
     by: 'alerts',
     answer:
-      'Returns 200 with `silenceID` once the silence is in the log, 400, 404 ' +
-      'or 422 like Alertmanager, and 503 while the log is unavailable.',
+      'Returns 200 with `silenceID`, 400, 404 ' +
+      'or 422 like Alertmanager, and 503 for an unknown ID while the log is unavailable. ' +
+      'A silence that holds only on this instance so far also has `warning`.',
   },
   {
     method: 'GET',
@@ -138,7 +139,7 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     by: 'alerts',
     answer:
       'Expires the silence and returns 200, even if it has already expired. ' +
-      'Returns 503 while the log is unavailable.',
+      'Returns 503 for an unknown ID while the log is unavailable.',
   },
   {
     method: 'GET',
@@ -162,7 +163,7 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
       '`error` in a refusal, and 403 to other origins and to those without ' +
       '[access](../run/security.md#access-to-the-console). ' +
       '`tandem alerts` serves its pages about alerts and `#/status`, with their views and actions. Both accept the ' +
-      'parameters used by links in notifications.',
+      'parameters used by links in notifications. `tandem rollup` redirects to a running console.',
   },
   {
     method: 'GET',

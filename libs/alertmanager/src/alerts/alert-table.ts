@@ -82,18 +82,10 @@ export class AlertTable {
   /** Applies a log record. Its append time counts as the time the alert was received. */
   apply(fingerprint: string, record: Alert, appendedAtMs: number): AppliedAlert {
     const before = this.get(fingerprint);
-    const alert = mergeReusingStrings(
-      this.#logged.get(fingerprint),
-      { ...record, updatedAtMs: appendedAtMs },
-      appendedAtMs,
-    );
+    const alert = mergeAppended(this.#logged.get(fingerprint), record, appendedAtMs);
     this.#logged.set(fingerprint, alert);
     const ahead = this.#pending.get(fingerprint);
-    if (ahead !== undefined)
-      this.#updatePending(
-        fingerprint,
-        mergeReusingStrings(alert, { ...ahead, updatedAtMs: appendedAtMs }, appendedAtMs),
-      );
+    if (ahead !== undefined) this.#updatePending(fingerprint, mergeAppended(alert, ahead, appendedAtMs));
     const after = this.get(fingerprint) ?? alert;
     this.#reindex(fingerprint, before, after);
     return { alert: after, isComplete: isSameState(alert, record) };
@@ -137,6 +129,18 @@ export class AlertTable {
     if (logged !== undefined && isSameState(logged, ahead)) this.#pending.delete(fingerprint);
     else this.#pending.set(fingerprint, ahead);
   }
+}
+
+/**
+ * Merges an alert as of the time at which it reached the log. One that has expired on its way there, during an outage,
+ * would then look like a resolution. So it keeps its own time, and gives way to a later post that still fires.
+ */
+function mergeAppended(existing: Alert | undefined, alert: Alert, appendedAtMs: number): Alert {
+  const hasLapsed = !isResolved(alert, alert.updatedAtMs) && isResolved(alert, appendedAtMs);
+  if (!hasLapsed) return mergeReusingStrings(existing, { ...alert, updatedAtMs: appendedAtMs }, appendedAtMs);
+  const isOutdated =
+    existing !== undefined && existing.updatedAtMs > alert.updatedAtMs && !isResolved(existing, appendedAtMs);
+  return isOutdated ? existing : mergeReusingStrings(existing, alert, appendedAtMs);
 }
 
 /** Merges a repeated alert and reuses its unchanged strings, since usually only the timestamps differ. */

@@ -23,6 +23,8 @@ export interface FlushedAlert extends Alert {
   readonly fingerprint: string;
   /** Whether the alert was resolved at the time of the flush. */
   readonly resolved: boolean;
+  /** Whether its end has passed although it is not resolved, because a repetition may have gone unheard. */
+  readonly isInDoubt?: boolean;
 }
 
 interface OpenGroup extends Group {
@@ -111,6 +113,14 @@ export class GroupTable {
     if (group === undefined) return true;
     for (const [fingerprint, alert] of group.alerts) if (isResolved(alert, nowMs)) group.alerts.delete(fingerprint);
     return group.alerts.size === 0 && this.#groups.delete(id);
+  }
+
+  /** Replaces an alert in the groups that still contain it. */
+  refresh(alert: Alert, fingerprint: string): void {
+    for (const id of this.#idsByFingerprint.get(fingerprint) ?? []) {
+      const alerts = this.#groups.get(id)?.alerts;
+      if (alerts?.has(fingerprint) === true) alerts.set(fingerprint, alert);
+    }
   }
 
   /** Removes an alert whose resolution was sent. Returns whether the group became empty and was deleted. */

@@ -1,1 +1,2 @@
 export { readNflogSnapshot, readSilencesSnapshot, type SnapshotOutcome } from './read-snapshot.ts';
+export { entrySnapshotRecord, silenceSnapshotRecord } from './write-snapshot.ts';

@@ -2,9 +2,9 @@ import { Buffer } from 'node:buffer';
 
 import protobuf from 'protobufjs/minimal.js';
 
-const VARINT = 0;
-const FIXED64 = 1;
-const BYTES = 2;
+export const VARINT = 0;
+export const FIXED64 = 1;
+export const BYTES = 2;
 const FIXED32 = 5;
 
 /** A 64-bit number or a length-delimited value. */

@@ -5,7 +5,7 @@ import type { Silence } from '../silences/silence.ts';
 import { Message, SnapshotError } from './message.ts';
 
 /** Operators, indexed by `silencepb.Matcher.Type`. */
-const TYPES: readonly MatchType[] = ['=', '=~', '!=', '!~'];
+export const TYPES: readonly MatchType[] = ['=', '=~', '!=', '!~'];
 
 /** Reads the `silences` file (`silencepb.MeshSilence` records) of Alertmanager 0.15 to 0.35. */
 export function readSilencesSnapshot(bytes: Uint8Array): SnapshotOutcome<Silence> {

@@ -19,6 +19,8 @@ export interface ClientContext {
   readonly now: () => number;
   /** Connections per origin, or 0 for no limit. Default 16. */
   readonly maxConnections?: number;
+  /** Default 30 s. */
+  readonly connectTimeoutMs?: number;
 }
 
 /** The same timeout as Go's default dialer. */
@@ -109,16 +111,17 @@ export class Connections {
   }
 
   #createPool(undici: typeof Undici, url: URL, proxy: URL | undefined, tls: TlsOptions): Dispatcher {
-    const connect = { ...tls, timeout: CONNECT_TIMEOUT_MS };
+    const { connectTimeoutMs: timeout = CONNECT_TIMEOUT_MS } = this.#options;
+    const connect = { ...tls, timeout };
     if (proxy === undefined) return new undici.Agent({ ...this.#shared(), connect });
     if (!isSocks(proxy)) return this.#proxied(undici, url, proxy, tls);
     const secure = undici.buildConnector({ ...connect, allowH2: this.#options.http2 });
-    return new undici.Agent({ ...this.#shared(), connect: socksConnector(proxy, secure, CONNECT_TIMEOUT_MS) });
+    return new undici.Agent({ ...this.#shared(), connect: socksConnector(proxy, secure, timeout) });
   }
 
   #proxied({ Pool, ProxyAgent }: typeof Undici, url: URL, proxy: URL, tls: TlsOptions): Dispatcher {
     if (!isHttp(proxy)) throw new TypeError(`proxies of scheme "${proxy.protocol.slice(0, -1)}" are not supported`);
-    const { redactor, http2, proxy: settings } = this.#options;
+    const { redactor, http2, proxy: settings, connectTimeoutMs: timeout = CONNECT_TIMEOUT_MS } = this.#options;
     const isTunnel = url.protocol === 'https:';
     const token = basicAuthFromUrl(proxy);
     if (token !== undefined) redactor.add(token);
@@ -133,8 +136,8 @@ export class Connections {
       proxyTunnel: isTunnel,
       ...(token === undefined ? {} : { token }),
       headers: isTunnel ? revealed(settings.proxy_connect_header) : {},
-      requestTls: { ...tls, allowH2: http2, timeout: CONNECT_TIMEOUT_MS },
-      proxyTls: { ...proxyTls, timeout: CONNECT_TIMEOUT_MS },
+      requestTls: { ...tls, allowH2: http2, timeout },
+      proxyTls: { ...proxyTls, timeout },
     });
   }
 

@@ -49,16 +49,18 @@ export interface ApiBackend {
   routeLabels(group: Group): LabelSet;
   silences(): Iterable<Silence>;
   silence(id: string): Silence | undefined;
+  /** Says so if a silence may be known only to this instance. */
+  silenceWarning(id: string): string | undefined;
   setSilence(id: string | undefined, requested: RequestedSilence): Promise<SetSilenceOutcome>;
   expireSilence(id: string): Promise<ExpireSilenceOutcome>;
   /** The live instances, this one included. */
   members(): readonly Member[];
   /** Returns `disabled` if `--cluster.listen-address` is empty, and `settling` while the log is loading. */
   clusterStatus(): 'ready' | 'settling' | 'disabled';
-  /** Reports whether the log has been read to the end since startup. Lists are incomplete until then. */
-  isLoaded(): boolean;
-  /** Waits up to a few seconds for the log to load. */
-  waitUntilLoaded(): Promise<boolean>;
+  /** Reports whether the instance notifies, which it does once it has read the log or stopped waiting for it. */
+  isReady(): boolean;
+  /** Waits up to a few seconds for that. */
+  waitUntilReady(): Promise<boolean>;
   /** Name of this instance, and when it started. */
   readonly self: { readonly name: string; readonly startedAtMs: number };
 }
@@ -85,10 +87,10 @@ export interface OperationContext {
 /** Handles one method on one API path. */
 export type Operation = (request: OperationRequest, context: OperationContext) => HttpResponse | Promise<HttpResponse>;
 
-/** Delays an operation until the log is loaded. Otherwise a client could conclude that a silence does not exist. */
-export function whenLoaded(operation: Operation): Operation {
+/** Delays an operation until the instance is ready. Otherwise a client could conclude that a silence does not exist. */
+export function whenReady(operation: Operation): Operation {
   return async (request, context) => {
-    if (await context.backend.waitUntilLoaded()) return operation(request, context);
+    if (await context.backend.waitUntilReady()) return operation(request, context);
     const answer = messageResponse(503, 'the log is still loading, try again');
     return { ...answer, headers: { ...answer.headers, 'retry-after': '1' } };
   };

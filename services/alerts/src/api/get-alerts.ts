@@ -14,20 +14,14 @@ import {
 import { jsonString } from '@tandem/go/json';
 
 import { inSlices } from '../time/slices.ts';
-import {
-  type AlertSuppression,
-  type ApiBackend,
-  type Operation,
-  type OperationContext,
-  whenLoaded,
-} from './backend.ts';
+import { type AlertSuppression, type ApiBackend, type Operation, type OperationContext, whenReady } from './backend.ts';
 import { parseEachMatcher, parseFlag } from './parameters.ts';
 import { selectReceivers } from './receivers.ts';
 import { jsonLabels, JsonList, jsonStrings, jsonTime } from './render-json.ts';
 import { listResponse, messageResponse } from './responses.ts';
 
 /** `GET /alerts` */
-export const getAlerts: Operation = whenLoaded(async ({ query, signal }, context) => {
+export const getAlerts: Operation = whenReady(async ({ query, signal }, context) => {
   const filter = parseAlertFilter(query, context);
   if (!filter.ok) return messageResponse(400, filter.error);
   const { backend } = context;
@@ -52,7 +46,7 @@ export const getAlerts: Operation = whenLoaded(async ({ query, signal }, context
 });
 
 /** `GET /alerts/groups` */
-export const getGroups: Operation = whenLoaded(async ({ query, signal }, context) => {
+export const getGroups: Operation = whenReady(async ({ query, signal }, context) => {
   const filter = parseAlertFilter(query, context);
   if (!filter.ok) return messageResponse(400, filter.error);
   const list = new JsonList();

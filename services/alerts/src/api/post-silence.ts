@@ -4,10 +4,10 @@ import type { HttpResponse } from '@tandem/runtime/server';
 
 import { MAX_RECORD_BYTES, type SetSilenceOutcome } from '../silences/silence-topic.ts';
 import { type FieldLength, lengthOfPairs, longestOf } from '../state/alert-size.ts';
-import type { Operation } from './backend.ts';
+import type { ApiBackend, Operation } from './backend.ts';
 import { matchTypeOf } from './matcher-views.ts';
 import { unlessZeroTime } from './post-alerts.ts';
-import { jsonResponse, messageResponse, openApiError } from './responses.ts';
+import { jsonResponse, messageResponse, openApiError, withWarning } from './responses.ts';
 
 const PARSING = 'parsing silence body from "" failed, because';
 /** Go's name for the anonymous struct with the field that `Silence` lacks. */
@@ -37,7 +37,7 @@ export const postSilence: Operation = async ({ body }, { backend }) => {
     return messageResponse(400, 'Failed to create silence: start time must be before end time');
   if (end < backend.now()) return messageResponse(400, "Failed to create silence: end time can't be in the past");
   const requested = { comment, createdBy, annotations, matcherSets: [matchers], startsAtMs: start, endsAtMs: end };
-  return toResponse(await backend.setSilence(id === '' ? undefined : id, requested));
+  return toResponse(await backend.setSilence(id === '' ? undefined : id, requested), backend);
 };
 
 /** A matcher takes at least this much of a record besides its texts. */
@@ -64,10 +64,10 @@ function sizeProblem({
   return `silence exceeded maximum size: ${bytes} bytes (limit: ${MAX_RECORD_BYTES} bytes), most of all in ${longestOf(fields)}`;
 }
 
-function toResponse(outcome: SetSilenceOutcome): HttpResponse {
+function toResponse(outcome: SetSilenceOutcome, backend: ApiBackend): HttpResponse {
   switch (outcome.kind) {
     case 'set':
-      return jsonResponse(`{"silenceID":${jsonString(outcome.id)}}`);
+      return jsonResponse(withWarning(`{"silenceID":${jsonString(outcome.id)}}`, backend.silenceWarning(outcome.id)));
     case 'invalid':
       return messageResponse(400, `invalid silence: ${outcome.error}`);
     case 'limited':

@@ -54,3 +54,8 @@ export function redirect(status: 301 | 302 | 307, location: string, method: stri
   const headers = { location, 'content-type': 'text/html; charset=utf-8' };
   return { status, headers, body: `<a href="${escapeHtml(location)}">${statusText}</a>.\n\n` };
 }
+
+/** Adds a `warning` to a JSON object. Alertmanager's clients ignore a member that they do not know. */
+export function withWarning(json: string, warning: string | undefined): string {
+  return warning === undefined ? json : `${json.slice(0, -1)},"warning":${jsonString(warning)}}`;
+}

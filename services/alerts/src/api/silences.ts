@@ -12,13 +12,13 @@ import { quote } from '@tandem/go/strconv';
 import type { HttpResponse } from '@tandem/runtime/server';
 
 import { inSlices } from '../time/slices.ts';
-import { type Operation, whenLoaded } from './backend.ts';
+import { type Operation, whenReady } from './backend.ts';
 import { parseEachMatcher, parseFlag } from './parameters.ts';
 import { jsonLabels, JsonList, jsonTime } from './render-json.ts';
-import { emptyResponse, jsonResponse, listResponse, messageResponse, openApiError } from './responses.ts';
+import { emptyResponse, jsonResponse, listResponse, messageResponse, openApiError, withWarning } from './responses.ts';
 
 /** `GET /silences` */
-export const getSilences: Operation = whenLoaded(async ({ query, signal }, { backend, matcherMode }) => {
+export const getSilences: Operation = whenReady(async ({ query, signal }, { backend, matcherMode }) => {
   const matchers = parseEachMatcher(query.getAll('filter'), matcherMode);
   if (!matchers.ok) return messageResponse(400, matchers.error);
   const states = (['active', 'pending', 'expired'] as const).filter((state) => parseFlag(query, state));
@@ -35,7 +35,7 @@ export const getSilences: Operation = whenLoaded(async ({ query, signal }, { bac
   for (const silence of states.flatMap((state) => sortSilences(state, shown[state]))) {
     const json = renderSilence(silence, nowMs);
     if (!json.ok) return messageResponse(500, json.error);
-    list.add(json.value);
+    list.add(withWarning(json.value, backend.silenceWarning(silence.id)));
   }
   return listResponse(list);
 });
@@ -64,13 +64,13 @@ const DASHED = '[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}';
 const UUID = new RegExp(`^(?:urn:uuid:${DASHED}|.${DASHED}.|${DASHED}|[0-9a-f]{32})$`, 'iu');
 
 /** `GET /silence/{silenceID}` */
-export const getSilence: Operation = whenLoaded(({ id }, { backend }) => {
+export const getSilence: Operation = whenReady(({ id }, { backend }) => {
   const problem = validateId(id);
   if (problem !== undefined) return problem;
   const silence = backend.silence(id);
   if (silence === undefined) return emptyResponse(404);
   const json = renderSilence(silence, backend.now());
-  return json.ok ? jsonResponse(json.value) : messageResponse(500, json.error);
+  return json.ok ? jsonResponse(withWarning(json.value, backend.silenceWarning(id))) : messageResponse(500, json.error);
 });
 
 /** `DELETE /silence/{silenceID}`. The silence expires now and is kept for the retention period. */

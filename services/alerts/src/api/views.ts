@@ -28,6 +28,7 @@ export interface SilenceView {
   readonly endsAt: string;
   readonly createdBy: string;
   readonly comment: string;
+  readonly warning?: string;
   readonly annotations?: Readonly<Record<string, string>>;
 }
 

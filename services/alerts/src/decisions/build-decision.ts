@@ -60,6 +60,7 @@ export function decisionOfTarget(
     index: target.index,
     lastToldAtMs: details.lastNotifiedMs ?? null,
     ...outcomeFields(outcome, instance),
+    ...(details.attempts !== undefined && { attempts: details.attempts }),
     answers,
     ...decidedAlerts(details.suppression),
   };

@@ -74,6 +74,7 @@ export function decisionKey({ groupKey, receiver, integration, index }: DraftDec
 function computeDigest(decided: DraftDecision): string {
   const { outcome, reason, claimHolder, mutedBy, alerts, firing, resolved, suppressed } = decided;
   if (outcome !== 'skipped' && outcome !== 'suppressed' && outcome !== 'held') return '';
+  if (decided.attempts > 0) return '';
   const ofAlerts = alerts.map(({ fingerprint, resolved: over, silencedBy, inhibitedBy }) => [
     fingerprint,
     over,

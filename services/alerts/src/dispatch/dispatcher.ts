@@ -1,5 +1,7 @@
 import {
+  type Alert,
   alertHash,
+  type FailureReason,
   type FlushedAlert,
   flushTimeoutMs,
   type Group,
@@ -18,25 +20,32 @@ import {
   tickBefore,
   isFarAhead,
 } from '@tandem/alertmanager';
-import { sleep } from '@tandem/runtime/time';
+import { Deadline, sleep } from '@tandem/runtime/time';
 
+import type { Hearing } from '../members/hearing.ts';
 import type { AlertsState, TimerChange } from '../state/alerts-state.ts';
 import type { AlertsWriter } from '../state/alerts-writer.ts';
 import { sharedAbortController } from '../time/shared-abort.ts';
 import { inSlices } from '../time/slices.ts';
 import { type NotifyContext, notifyTarget } from './notify.ts';
-import type { AlertsObserver, TargetFlush, TargetOutcome } from './observer.ts';
+import type { AlertsObserver, FlushObserver, TargetFlush, TargetOutcome } from './observer.ts';
 import { type OwedResolutions, owedResolutions, surplusAlerts } from './owed-resolutions.ts';
 import { routeLabelsOf, type Routing } from './routing.ts';
+import { SendSlots } from './send-slots.ts';
+import { isLeftUnfinished } from './unfinished.ts';
 
 /** The dependencies of a dispatcher that stay the same across reloads. */
-export interface DispatchContext extends Omit<NotifyContext, 'read' | 'routeLabels' | 'stopping'> {
+export interface DispatchContext extends Omit<
+  NotifyContext,
+  'read' | 'isSilenced' | 'routeLabels' | 'slots' | 'stopping'
+> {
   readonly state: AlertsState;
   readonly writer: Pick<AlertsWriter, 'flush'>;
   readonly silences: SilenceTable;
   readonly observer: AlertsObserver;
-  /** Returns the number of instances that get to send before this one. */
-  readonly position: () => number;
+  readonly hearing: Pick<Hearing, 'mayHaveMissed'>;
+  /** Returns the number of instances that get to send before this one, given whether its last attempt has failed. */
+  readonly position: (hasFailed: boolean) => number;
   /** The wait per position (`--cluster.peer-timeout`). */
   readonly peerTimeoutMs: number;
   /** Reports whether this instance flushes a group. By default it flushes all of them. */
@@ -53,6 +62,12 @@ export interface DispatchContext extends Omit<NotifyContext, 'read' | 'routeLabe
 
 type DispatchRouting = Pick<Routing, 'groups' | 'inhibitor' | 'times' | 'integrations' | 'renderRouteLabels'>;
 
+interface FailingNotification {
+  readonly receiver: string;
+  readonly integration: string;
+  readonly reason: FailureReason;
+}
+
 interface GroupTimer {
   readonly id: string;
   /** Interrupts the sleep, so that the next tick is computed again. */
@@ -61,6 +76,10 @@ interface GroupTimer {
   /** The last tick left to another owner, unless this instance has flushed the group since. */
   skippedTickMs?: number | undefined;
   flushingTickMs?: number | undefined;
+  /** Whether this instance flushes the skipped tick after all, because the owner has not got through. */
+  standsIn?: boolean;
+  /** The integrations that are still owed a notification after a failed attempt. */
+  readonly failing: Map<Integration, FailingNotification>;
   done: Promise<void>;
 }
 
@@ -76,6 +95,7 @@ export class Dispatcher {
   readonly #context: DispatchContext;
   readonly #handledUntilMs: number | undefined;
   readonly #timers = new Map<string, GroupTimer>();
+  readonly #slots = new Map<Integration, SendSlots>();
   readonly #stopping = sharedAbortController();
 
   /** @param handledUntilMs the log time up to which an earlier dispatcher, if any, handled the ticks */
@@ -101,12 +121,12 @@ export class Dispatcher {
       // A resolved alert joins only the groups that still owe a notification for it.
       groups.restore(alert, fingerprint, (group) => {
         if (previous?.get(group.id)?.alerts.has(fingerprint) === true) return true;
-        if (state.openings.get(group.id) === undefined) return false;
+        if (state.openings.get(group.id) === undefined) return this.#showsFiring(group, alert);
         const hash = alertHash(alert.labels);
         return this.#targetKeys(group).some((key) => mayShowFiring(this.#context.log.known(key), hash));
       });
     }
-    state.setGrouping(this.#routing, nowMs);
+    state.setGrouping({ groups, inhibitor, showsFiring: (group, alert) => this.#showsFiring(group, alert) }, nowMs);
     for (const { id } of groups.values()) this.#startTimer(id);
   }
 
@@ -120,7 +140,15 @@ export class Dispatcher {
 
   /** Reconsiders skipped ticks after a membership change, because this instance may own their groups now. */
   ownersChanged(): void {
-    for (const timer of this.#timers.values()) if (timer.skippedTickMs !== undefined) timer.wake.abort();
+    for (const timer of this.#timers.values()) {
+      const group = this.#routing.groups.get(timer.id);
+      if (timer.skippedTickMs !== undefined && group !== undefined && this.#owns(group)) timer.wake.abort();
+    }
+  }
+
+  /** Lists the notifications that have failed here, and that no instance has delivered since. */
+  failing(): readonly FailingNotification[] {
+    return [...this.#timers.values()].flatMap(({ failing }) => [...failing.values()]);
   }
 
   /** Returns the expired entries of the notification log that open groups still need for their resolutions. */
@@ -149,7 +177,7 @@ export class Dispatcher {
 
   #startTimer(id: string): void {
     if (this.#timers.has(id) || this.#stopping.signal.aborted) return;
-    const timer: GroupTimer = { id, wake: new AbortController(), done: Promise.resolve() };
+    const timer: GroupTimer = { id, wake: sharedAbortController(), failing: new Map(), done: Promise.resolve() };
     this.#timers.set(id, timer);
     timer.done = this.#run(timer);
   }
@@ -164,7 +192,7 @@ export class Dispatcher {
       const isDue = await sleep(Math.max(tickMs - clock.now(), this.#startsInMs()), timer.wake.signal, clock);
       if (this.#stopping.signal.aborted) break;
       if (isDue && !isFarAhead(tickMs, clock.now())) await this.#tick(timer, tickMs);
-      else timer.wake = new AbortController();
+      else timer.wake = sharedAbortController();
     }
     // No await may separate this from the lookup, or a group that reopened in between would get no timer.
     this.#timers.delete(timer.id);
@@ -185,7 +213,7 @@ export class Dispatcher {
       timer.skippedTickMs = undefined;
     }
     const { lastTickMs, skippedTickMs } = timer;
-    if (skippedTickMs !== undefined && this.#owns(group)) return skippedTickMs;
+    if (skippedTickMs !== undefined && (timer.standsIn || this.#owns(group))) return skippedTickMs;
     const latestMs = tickBefore(group.schedule, nowMs);
     if (latestMs !== undefined && latestMs > (lastTickMs ?? this.#handledUntilMs ?? -Infinity)) return latestMs;
     return tickAfter(group.schedule, lastTickMs ?? nowMs - 1);
@@ -195,15 +223,18 @@ export class Dispatcher {
     const group = this.#routing.groups.get(timer.id);
     if (group === undefined) return;
     timer.lastTickMs = Math.max(tickMs, timer.lastTickMs ?? tickMs);
-    if (!this.#owns(group)) {
+    if (!timer.standsIn && !this.#owns(group)) {
       timer.skippedTickMs = tickMs;
+      timer.failing.clear();
+      void this.#standBy(timer, group);
       void this.#removeNotifiedByOwner(group);
       return;
     }
     timer.skippedTickMs = undefined;
+    timer.standsIn = false;
     timer.flushingTickMs = tickMs;
     try {
-      await this.#flush(group, tickMs);
+      await this.#flush(timer, group, tickMs);
     } catch (error) {
       this.#context.onError(error, group);
     } finally {
@@ -211,8 +242,20 @@ export class Dispatcher {
     }
   }
 
+  /** Gives a group's owner one peer timeout to deliver what it claims. */
+  async #standBy(timer: GroupTimer, group: Group): Promise<void> {
+    const { log, clock, peerTimeoutMs } = this.#context;
+    const watches = this.#targetKeys(group).map((key) => {
+      const turn = new Deadline(peerTimeoutMs, timer.wake.signal, clock);
+      return isLeftUnfinished(log, key, turn.signal).finally(() => turn.clear());
+    });
+    if (!(await Promise.all(watches)).includes(true)) return;
+    timer.standsIn = true;
+    timer.wake.abort();
+  }
+
   /** Flushes a group to all integrations of its receiver concurrently. */
-  async #flush(group: Group, tickMs: number): Promise<void> {
+  async #flush({ failing }: GroupTimer, group: Group, tickMs: number): Promise<void> {
     const { groups, inhibitor, times } = this.#routing;
     const { clock, silences, observer, peerTimeoutMs, state, writer } = this.#context;
     const stopping = this.#stopping.signal;
@@ -228,29 +271,41 @@ export class Dispatcher {
     const suppressors = { inhibitor, times, silences };
     const suppressed = (alerts: readonly FlushedAlert[]): Suppression =>
       suppress(alerts, group.route.options, { tickMs, nowMs: clock.now() }, suppressors);
-    let handled = groups.alertsAt(group.id, clock.now());
+    let handled = this.#alertsOf(group);
     const suppression = suppressed(handled);
     const integrations = this.#integrations(group);
     observer.suppressed(group, suppression, { tickMs, integrations: integrations.length });
 
     if (suppression.alerts.length > 0 && integrations.length > 0) {
-      const position = this.#context.position();
-      const waitMs = position * peerTimeoutMs;
-      const deadlineMs = clock.now() + flushTimeoutMs(group.schedule.groupIntervalMs, waitMs);
+      const isSilenced = ({ fingerprint, labels }: FlushedAlert): boolean =>
+        silences.silencedBy(fingerprint, labels, clock.now()).length > 0;
       const routeLabels = (): LabelSet => routeLabelsOf(this.#routing, group, clock.now());
       const lastReads = new Map<Integration, readonly FlushedAlert[]>();
       const read = ({ integration }: TargetFlush): Suppression => {
-        const alerts = groups.alertsAt(group.id, clock.now());
+        const alerts = this.#alertsOf(group);
         lastReads.set(integration, alerts);
         return suppressed(alerts);
+      };
+      const context = {
+        ...this.#context,
+        observer: notingFailures(observer, failing),
+        stopping,
+        read,
+        isSilenced,
+        routeLabels,
       };
       const outcomes = await Promise.all(
         integrations.map((integration) => {
           const target = toTarget(group, integration);
+          const position = this.#context.position(failing.has(integration));
+          const waitMs = position * peerTimeoutMs;
+          const deadlineMs = clock.now() + flushTimeoutMs(group.schedule.groupIntervalMs, waitMs);
           const flush = { group, target, integration, tickMs, position, waitMs, deadlineMs };
-          return notifyTarget(flush, { ...this.#context, stopping, read, routeLabels });
+          return notifyTarget(flush, { ...context, slots: this.#slotsOf(integration) });
         }),
       );
+      for (const outcome of outcomes)
+        if (outcome.kind === 'sent') state.keepTold(group.id, outcome.alerts, clock.now());
       // After a failure the resolved alerts stay in the group, and the next tick tries again.
       if (!outcomes.every(succeeded)) {
         this.#dropSurplus(group, handled);
@@ -259,11 +314,27 @@ export class Dispatcher {
       handled = [...lastReads.values()].reduce(resolvedInBoth);
     }
 
+    failing.clear();
     const isEmpty = groups.flushed(group.id, handled);
     if (isEmpty) {
       state.groupEnded(group.id);
       void writer.flush();
     }
+  }
+
+  /** Returns a group's alerts as of now. One that has expired while its sender could not be heard is not resolved. */
+  #alertsOf({ id }: Group): readonly FlushedAlert[] {
+    const { clock, hearing, state } = this.#context;
+    return this.#routing.groups.alertsAt(id, clock.now()).map((alert) => {
+      const isInDoubt = alert.resolved && hearing.mayHaveMissed(alert, state.via(alert.fingerprint));
+      return isInDoubt ? { ...alert, resolved: false, isInDoubt } : alert;
+    });
+  }
+
+  #slotsOf(integration: Integration): SendSlots {
+    const slots = this.#slots.get(integration) ?? new SendSlots();
+    this.#slots.set(integration, slots);
+    return slots;
   }
 
   /** Bounds a group whose flushes keep failing. The group never becomes empty by this. */
@@ -295,6 +366,10 @@ export class Dispatcher {
     }
   }
 
+  #showsFiring(group: GroupRef, { labels }: Alert): boolean {
+    return this.#targetKeys(group).some((key) => this.#context.log.known(key).entry?.firing.has(alertHash(labels)));
+  }
+
   #owns(group: Group): boolean {
     return this.#context.owns?.(group) ?? true;
   }
@@ -310,6 +385,20 @@ export class Dispatcher {
 
 function toTarget({ group, route }: GroupRef, { type, index }: Integration): NotificationTarget {
   return { groupKey: group.key, receiver: route.options.receiver, integration: type, index };
+}
+
+function notingFailures(observer: FlushObserver, failing: GroupTimer['failing']): FlushObserver {
+  return {
+    attempt: (flush, outcome, ...more) => {
+      const { receiver, integration } = flush.target;
+      if (outcome.outcome !== 'sent') failing.set(flush.integration, { receiver, integration, reason: outcome.reason });
+      observer.attempt(flush, outcome, ...more);
+    },
+    ended: (flush, outcome, details) => {
+      if (succeeded(outcome)) failing.delete(flush.integration);
+      observer.ended(flush, outcome, details);
+    },
+  };
 }
 
 /** Reports whether the outcome allows resolved alerts to leave the group. */

@@ -1,40 +1,33 @@
 import {
-  alertHash,
-  type Claim,
-  claimStatusOf,
-  decideNotification,
   entryExpiresAtMs,
-  type FailureReason,
   type FlushedAlert,
-  type Integration,
-  isUncertain,
+  isFarAhead,
   type LabelSet,
   type Notification,
   notificationKey,
-  type NotificationReason,
   type ReceiverData,
-  type SendOutcome,
   type Suppression,
   type TargetState,
-  isFarAhead,
 } from '@tandem/alertmanager';
-import { backoffMs, CANCELLED, type Clock, Deadline, sleep, whenAborted } from '@tandem/runtime/time';
+import { CANCELLED, Deadline, sleep, whenAborted } from '@tandem/runtime/time';
 
-import type { NotificationLog } from '../nflog/notification-log.ts';
+import { Attempts, type RetryPause } from './attempts.ts';
 import type { FlushDetails, FlushObserver, TargetFlush, TargetOutcome } from './observer.ts';
+import { type ClaimContext, OwnClaim } from './own-claim.ts';
+import { hashAlerts, type NothingDue, type PlannedNotification, planNotification } from './plan-notification.ts';
+import type { SendSlots } from './send-slots.ts';
 
-export interface NotifyContext {
-  readonly log: NotificationLog;
-  readonly clock: Clock;
-  /** The instance name, which is written into its claims. */
-  readonly owner: string;
-  readonly newClaimId: () => string;
+export interface NotifyContext extends ClaimContext {
   /** Returns a number from 0 to 1, for retry jitter. */
   readonly random: () => number;
   /** Returns the group's current alerts after inhibition, time intervals and silences. */
   readonly read: (flush: TargetFlush) => Suppression;
+  /** Checks whether a silence applies to an alert now. */
+  readonly isSilenced: (alert: FlushedAlert) => boolean;
   /** Renders the labels of the group's route. */
   readonly routeLabels: () => LabelSet;
+  /** Those of the integration. */
+  readonly slots: SendSlots;
   readonly observer: FlushObserver;
   /** `--data.retention`, ms. */
   readonly retentionMs: number;
@@ -44,14 +37,11 @@ export interface NotifyContext {
   readonly graceMs: number;
 }
 
-/** A notification that is due according to the latest read of the log. */
-interface PlannedNotification {
-  readonly reason: NotificationReason;
-  readonly alerts: readonly FlushedAlert[];
-  readonly receiverData: ReceiverData;
-  /** Time of the target's previous notification in Unix ms, or 0 if there was none. */
-  readonly lastNotifiedMs: number;
-}
+/**
+ * A lost request looks like one to a slow receiver. A receiver that answers within 30 s gets one page. After this time
+ * the request goes on, but the next instance sends too.
+ */
+const UNANSWERED_MS = 33_000;
 
 /** Flushes a group to one integration: wait, decide, claim, send, record. Never rejects. */
 export async function notifyTarget(flush: TargetFlush, context: NotifyContext): Promise<TargetOutcome> {
@@ -67,12 +57,6 @@ export async function notifyTarget(flush: TargetFlush, context: NotifyContext): 
   }
 }
 
-/**
- * A claim outlasts the flush deadline by this much, so that an instance that fails until the deadline can release it
- * and is not mistaken for dead.
- */
-const RELEASE_MS = 1000;
-
 /** The state of one {@link notifyTarget} call. `run` has the steps, and the methods follow in the same order. */
 class TargetNotifier {
   readonly #flush: TargetFlush;
@@ -80,13 +64,16 @@ class TargetNotifier {
   readonly #key: string;
   /** Aborts at the deadline or when the dispatcher stops. */
   readonly #signal: AbortSignal;
-  readonly #timeoutMs: number;
-  /** The claim that this flush last tried to append. */
-  #claim: Pick<Claim, 'owner' | 'id'> | undefined;
-  /** True if an earlier claim was abandoned, so its owner may have notified the target without recording it. */
-  #isUncertain = false;
+  readonly #claim: OwnClaim;
+  readonly #attempts = new Attempts();
+  /** What the attempts send. Integrations recognise a retry by the identity of its notification. */
+  #sending: { readonly planned: PlannedNotification; readonly notification: Notification } | undefined;
+  /** Whether the log is unavailable. The flush then sends without a claim, because a duplicate is better than a loss. */
+  #failOpen = false;
   /** The other instance that last held the claim. */
   #holder = '';
+  /** Whether the flush has ended while it waited for a slot. */
+  #isQueued = false;
   /** The inputs of the latest decision, for the observer. */
   #seen: Pick<FlushDetails, 'suppression' | 'lastNotifiedMs'> = {};
 
@@ -95,123 +82,112 @@ class TargetNotifier {
     this.#context = context;
     this.#key = notificationKey(flush.target);
     this.#signal = signal;
-    this.#timeoutMs = flush.deadlineMs - context.clock.now();
+    this.#claim = new OwnClaim(flush.target, context);
   }
 
-  get seen(): Pick<FlushDetails, 'suppression' | 'lastNotifiedMs'> {
-    return this.#seen;
+  get seen(): Pick<FlushDetails, 'suppression' | 'lastNotifiedMs' | 'attempts'> {
+    return { ...this.#seen, attempts: this.#attempts.count };
   }
 
   async run(): Promise<TargetOutcome> {
-    const { log, clock, stopping } = this.#context;
+    const { clock, slots, random } = this.#context;
     // Wait, so that the instances ahead of this one can send first.
     await sleep(this.#flush.waitMs, this.#signal, clock);
 
     while (!this.#isOver()) {
-      // Decide from the latest state of the notification log whether anything needs sending.
-      const state = await log.readToEnd(this.#key, this.#signal);
+      await this.#readLog();
       if (this.#isOver()) break;
-      const planned = this.#decide(state ?? log.known(this.#key));
-      if ('kind' in planned) {
-        await this.#release();
+      const planned = this.#plan();
+      if (planned.kind !== 'due') {
+        await this.#claim.release();
         return planned;
       }
+      if (await this.#waitedForHolder()) continue;
 
-      // Claim the target and then decide again, because another instance may have sent in the meantime.
-      const claim = state === undefined ? 'log-unavailable' : await this.#acquireClaim(state);
-      if (claim === 'read-again') continue;
+      // A flush that waits for a slot has no claim yet, so the next instance helps in a storm.
+      const alertname = planned.alerts[0]?.labels.get('alertname') ?? '';
+      const hasTried = await slots.run(alertname, this.#signal, () => this.#claimAndSend());
+      this.#isQueued = hasTried === undefined;
+      if (hasTried !== true) continue;
 
-      // Send. Without the log this fails open, because a duplicate is better than a lost notification.
-      const failOpen = claim === 'log-unavailable';
-      const { sendResolved } = this.#flush.integration;
-      const alerts = sendResolved ? planned.alerts : planned.alerts.filter(({ resolved }) => !resolved);
-      const result = alerts.length === 0 ? NOTHING_TO_SEND : await this.#send({ ...planned, alerts });
-      if (result.outcome === 'failed') {
-        await this.#giveUp();
-        return { kind: 'failed', attempts: result.attempts, reason: result.reason, message: result.message, failOpen };
-      }
-
-      // Record the notification, which also ends the claim.
-      const { attempts, sent } = result;
-      await this.#record(planned, sent.receiverData ?? planned.receiverData);
-      return { kind: 'sent', reason: planned.reason, attempts, answer: sent.answer, failOpen, alerts };
+      const pause = this.#hasNothingToSend() ? undefined : this.#attempts.nextPause(random());
+      if (pause === undefined) break;
+      await this.#pause(pause);
     }
-
-    await this.#giveUp();
-    return stopping.aborted ? { kind: 'stopped' } : { kind: 'held', owner: this.#holder };
+    return this.#finish();
   }
 
-  #decide(state: TargetState): PlannedNotification | TargetOutcome {
-    const suppression = this.#context.read(this.#flush);
-    this.#seen = { suppression, lastNotifiedMs: state.entry?.timestampMs };
-    const { alerts } = suppression;
-    if (alerts.length === 0) return { kind: 'suppressed', suppression };
-    const { tickMs, group, integration } = this.#flush;
-    // A receiver that saw an alert fire must see it resolve, even if failed flushes let the entry expire.
-    const entry = alerts.every(({ resolved }) => resolved) ? state.entry : liveEntry(state, this.#context.clock.now());
-    const decision = decideNotification(entry, {
-      ...hashAlerts(alerts),
-      sendResolved: integration.sendResolved,
-      repeatIntervalMs: group.route.options.repeatIntervalMs,
-      nowMs: tickMs,
-      clockMs: this.#context.clock.now(),
-      isUncertain: this.#mayHaveBeenNotified(state),
-    });
-    if (!decision.send) return { kind: 'skipped', reason: decision.reason };
-    const isFirst = decision.reason === 'first notification';
-    const receiverData = isFirst || entry === undefined ? new Map() : entry.receiverData;
-    return { reason: decision.reason, alerts, receiverData, lastNotifiedMs: state.entry?.timestampMs ?? 0 };
+  async #readLog(): Promise<void> {
+    const state = await this.#context.log.readToEnd(this.#key, this.#signal);
+    if (!this.#isOver()) this.#failOpen = state === undefined;
   }
 
-  /** Checks for another flush's unfinished claim. The answer is remembered once our own claim has replaced it. */
-  #mayHaveBeenNotified(state: TargetState): boolean {
-    const isOwn = state.claim !== undefined && state.claim.id === this.#claim?.id;
-    if (!isOwn) this.#isUncertain = isUncertain(state);
-    return this.#isUncertain;
+  /** A retry sends the same again, unless a peer has notified since or somebody has set a silence. */
+  #plan(): PlannedNotification | NothingDue {
+    const { read, isSilenced, clock } = this.#context;
+    const { entry } = this.#state;
+    const isUncertain = this.#claim.followsUnfinished(this.#state);
+    const tried = this.#sending?.planned;
+    if (tried?.lastNotifiedMs === (entry?.timestampMs ?? 0) && !tried.alerts.some(isSilenced)) return tried;
+    const suppression = read(this.#flush);
+    this.#seen = { suppression, lastNotifiedMs: entry?.timestampMs };
+    const knowledge = { entry, isUncertain, failOpen: this.#failOpen, nowMs: clock.now() };
+    return planNotification(this.#flush, suppression, knowledge);
   }
 
-  /**
-   * Appends a claim, or waits while another instance holds one. The first claim in the log wins, so only the next read
-   * shows whether ours did.
-   */
-  async #acquireClaim(state: TargetState): Promise<'acquired' | 'read-again' | 'log-unavailable'> {
-    const { log, clock, owner, newClaimId } = this.#context;
-    const status = claimStatusOf(state, this.#claim?.id, clock.now());
-    if (status.kind === 'mine') return 'acquired';
-    if (status.kind === 'held') {
-      this.#holder = status.owner;
-      await this.#waitForChange(status.untilMs);
-      return 'read-again';
-    }
-    this.#claim = { owner, id: newClaimId() };
-    // The clock may have jumped since the flush began.
-    const forMs = Math.min(Math.max(0, this.#flush.deadlineMs - clock.now()), this.#timeoutMs) + RELEASE_MS;
-    return (await log.claim(this.#flush.target, this.#claim, forMs)) ? 'read-again' : 'log-unavailable';
-  }
-
-  /** Waits until the target's state changes or the claim expires. */
-  async #waitForChange(untilMs: number): Promise<void> {
+  /** If another instance holds the claim, waits until the target's state changes or the claim expires. */
+  async #waitedForHolder(): Promise<boolean> {
     const { log, clock } = this.#context;
-    const deadline = new Deadline(untilMs - clock.now(), this.#signal, clock);
+    const status = this.#claim.statusIn(this.#state);
+    if (this.#failOpen || status.kind !== 'held') return false;
+    this.#holder = status.owner;
+    const deadline = new Deadline(status.untilMs - clock.now(), this.#signal, clock);
     await Promise.race([log.changed(this.#key, deadline.signal), whenAborted(deadline.signal)]);
     deadline.cancel();
+    return true;
   }
 
-  async #send({ reason, alerts, receiverData }: PlannedNotification): Promise<AttemptsOutcome> {
-    const { clock, random, observer } = this.#context;
+  /** Makes one attempt. Returns false if it has lost the claim, or if nothing is due any more. */
+  async #claimAndSend(): Promise<boolean> {
+    if (!(await this.#acquireClaim()) || this.#isOver()) return false;
+    const planned = this.#plan();
+    if (planned.kind !== 'due') return false;
+    if (this.#sending?.planned !== planned) this.#sending = { planned, notification: this.#notificationOf(planned) };
+    if (!this.#hasNothingToSend()) await this.#claim.keptDuring(this.#send(this.#sending.notification), UNANSWERED_MS);
+    return true;
+  }
+
+  /** Returns whether this instance may send. */
+  async #acquireClaim(): Promise<boolean> {
+    if (this.#failOpen) return true;
+    if (this.#claim.statusIn(this.#state).kind === 'held') return false;
+    if (await this.#claim.append()) await this.#readLog();
+    else this.#failOpen = true;
+    return this.#failOpen || this.#claim.statusIn(this.#state).kind === 'mine';
+  }
+
+  #notificationOf({ reason, alerts: all, receiverData }: PlannedNotification): Notification {
     const { target, integration, group } = this.#flush;
-    const { labels: groupLabels } = group.group;
+    const alerts = integration.sendResolved ? all : all.filter(({ resolved }) => !resolved);
     const routeLabels = this.#context.routeLabels();
-    const notification = { target, groupLabels, routeLabels, reason, alerts, receiverData };
-    const onAttempt = (outcome: SendOutcome, attempt: number, durationMs: number): void =>
-      observer.attempt(this.#flush, outcome, attempt, durationMs);
+    return { target, groupLabels: group.group.labels, routeLabels, reason, alerts, receiverData };
+  }
+
+  /** Only resolved alerts remain and `send_resolved` is off. This counts as sent. */
+  #hasNothingToSend(): boolean {
+    return this.#sending?.notification.alerts.length === 0;
+  }
+
+  async #send(notification: Notification): Promise<void> {
+    const { clock, observer } = this.#context;
     const inFlight = new AbortController();
     const over = (): void => void this.#abortAttempt(inFlight);
     this.#signal.addEventListener('abort', over);
-    if (this.#isOver()) over();
     try {
-      const options = { clock, random, signal: this.#signal, attemptSignal: inFlight.signal, onAttempt };
-      return await sendWithRetries(integration, notification, options);
+      const startMs = clock.now();
+      const outcome = await this.#flush.integration.send(notification, inFlight.signal);
+      this.#attempts.add(outcome, inFlight.signal.aborted);
+      observer.attempt(this.#flush, outcome, this.#attempts.count, clock.now() - startMs);
     } finally {
       this.#signal.removeEventListener('abort', over);
       inFlight.abort(CANCELLED);
@@ -225,6 +201,34 @@ class TargetNotifier {
     inFlight.abort(stopping.aborted ? undefined : new DOMException('the flush deadline has passed', 'TimeoutError'));
   }
 
+  /** The fault may lie with this instance, so the next one may try meanwhile. */
+  async #pause({ forMs, bindsPeers }: RetryPause): Promise<void> {
+    const { clock } = this.#context;
+    if (bindsPeers) {
+      await this.#claim.keptDuring(sleep(forMs, this.#signal, clock));
+      return;
+    }
+    await this.#claim.giveUp();
+    await sleep(forMs, this.#signal, clock);
+  }
+
+  /** Records a notification, which also ends the claim, or gives the claim up. */
+  async #finish(): Promise<TargetOutcome> {
+    const result = this.#hasNothingToSend() ? NOTHING_TO_SEND : this.#attempts.result;
+    const effort = { attempts: this.#attempts.count, failOpen: this.#failOpen };
+    if (result?.outcome === 'sent' && this.#sending !== undefined) {
+      const { planned, notification } = this.#sending;
+      await this.#record(planned, result.receiverData ?? planned.receiverData);
+      return { ...effort, kind: 'sent', reason: planned.reason, answer: result.answer, alerts: notification.alerts };
+    }
+    await this.#claim.giveUp();
+    if (result?.outcome === 'failed')
+      return { ...effort, kind: 'failed', reason: result.reason, message: result.message };
+    if (this.#context.stopping.aborted) return { kind: 'stopped' };
+    if (!this.#isQueued) return { kind: 'held', owner: this.#holder };
+    return { ...effort, kind: 'failed', reason: 'contextDeadlineExceeded', message: 'all connections were in use' };
+  }
+
   async #record({ alerts, lastNotifiedMs }: PlannedNotification, receiverData: ReceiverData): Promise<void> {
     const { clock, log, retentionMs } = this.#context;
     const { target, group } = this.#flush;
@@ -232,16 +236,11 @@ class TargetNotifier {
     const nowMs = clock.now();
     const timestampMs = isFarAhead(lastNotifiedMs, nowMs) ? nowMs : Math.max(nowMs, lastNotifiedMs + 1);
     const expiresAtMs = entryExpiresAtMs(timestampMs, group.route.options, retentionMs);
-    await log.record({ target, timestampMs, ...hashAlerts(alerts), receiverData, expiresAtMs }, this.#claim);
+    await log.record({ target, timestampMs, ...hashAlerts(alerts), receiverData, expiresAtMs }, this.#claim.current);
   }
 
-  /** If our claim replaced an abandoned one, it is left to expire, so that it preserves the uncertainty. */
-  async #giveUp(): Promise<void> {
-    if (!this.#isUncertain) await this.#release();
-  }
-
-  async #release(): Promise<void> {
-    if (this.#claim !== undefined) await this.#context.log.release(this.#flush.target, this.#claim);
+  get #state(): TargetState {
+    return this.#context.log.known(this.#key);
   }
 
   #isOver(): boolean {
@@ -249,76 +248,4 @@ class TargetNotifier {
   }
 }
 
-/** Only resolved alerts remain and `send_resolved` is off. This counts as sent. */
-const NOTHING_TO_SEND: AttemptsOutcome = { outcome: 'sent', attempts: 0, sent: { outcome: 'sent', answer: '' } };
-
-/** Returns the target's last entry unless it has expired. */
-function liveEntry({ entry }: TargetState, nowMs: number): TargetState['entry'] {
-  return entry !== undefined && entry.expiresAtMs > nowMs ? entry : undefined;
-}
-
-function hashAlerts(alerts: readonly FlushedAlert[]): {
-  readonly firing: ReadonlySet<string>;
-  readonly resolved: ReadonlySet<string>;
-} {
-  const hashes = (resolved: boolean): ReadonlySet<string> =>
-    new Set(alerts.filter((alert) => alert.resolved === resolved).map(({ labels }) => alertHash(labels)));
-  return { firing: hashes(false), resolved: hashes(true) };
-}
-
-const BACKOFF = { firstMs: 500, factor: 1.5, maxMs: 60_000 };
-/** The fraction by which a delay varies in either direction. */
-const JITTER = 0.5;
-
-type AttemptsOutcome =
-  | { readonly outcome: 'sent'; readonly attempts: number; readonly sent: Extract<SendOutcome, { outcome: 'sent' }> }
-  | { readonly outcome: 'failed'; readonly attempts: number; readonly reason: FailureReason; readonly message: string };
-
-interface AttemptsOptions {
-  readonly clock: Clock;
-  readonly random: () => number;
-  /** Stops retrying, at the flush deadline or at shutdown. */
-  readonly signal: AbortSignal;
-  /** Aborts the attempt in flight. */
-  readonly attemptSignal: AbortSignal;
-  readonly onAttempt: (outcome: SendOutcome, attempt: number, durationMs: number) => void;
-}
-
-/**
- * Sends until an attempt succeeds or fails permanently, or the signal aborts, like Alertmanager's `RetryStage`. An
- * aborted attempt says nothing about the receiver, so the previous failure is reported instead.
- *
- * A partial delivery ends as sent. Otherwise one full mailbox would give the other recipients a copy at every flush,
- * and no notice when the alerts resolve.
- */
-export async function sendWithRetries(
-  integration: Integration,
-  notification: Notification,
-  { clock, random, signal, attemptSignal, onAttempt }: AttemptsOptions,
-): Promise<AttemptsOutcome> {
-  let before: Extract<AttemptsOutcome, { outcome: 'failed' }> | undefined;
-  let partial: string | undefined;
-  const giveUp = (failed: AttemptsOutcome): AttemptsOutcome =>
-    partial === undefined
-      ? failed
-      : { outcome: 'sent', attempts: failed.attempts, sent: { outcome: 'sent', answer: partial } };
-  for (let attempts = 1; ; attempts++) {
-    const startMs = clock.now();
-    const outcome = await integration.send(notification, attemptSignal);
-    onAttempt(outcome, attempts, clock.now() - startMs);
-    if (outcome.outcome === 'sent') return { outcome: 'sent', attempts, sent: outcome };
-    const { reason, message } = outcome;
-    if (outcome.outcome === 'retry' && outcome.isPartial) partial = `partly delivered: ${message}`;
-    const failed = { outcome: 'failed', attempts, reason, message } as const;
-    if (attemptSignal.aborted && before !== undefined) return giveUp({ ...before, attempts });
-    if (outcome.outcome === 'failed') return giveUp(failed);
-    const pauseMs = Math.max(jitteredBackoffMs(attempts, random()), outcome.retryAfterMs ?? 0);
-    if (!(await sleep(pauseMs, signal, clock))) return giveUp(failed);
-    before = failed;
-  }
-}
-
-/** Returns the delay after a number of consecutive failures, counted from 1. `random` is between 0 and 1. */
-function jitteredBackoffMs(failures: number, random: number): number {
-  return Math.round(backoffMs(failures, BACKOFF) * (1 - JITTER + 2 * JITTER * random));
-}
+const NOTHING_TO_SEND: Attempts['result'] = { outcome: 'sent', answer: '' };

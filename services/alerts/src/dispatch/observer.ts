@@ -55,6 +55,8 @@ export type TargetOutcome =
 export interface FlushDetails {
   readonly beganAtMs: number;
   readonly endedAtMs: number;
+  /** A flush that ends as skipped may have failed a few times before a peer got through. */
+  readonly attempts?: number;
   /** The alerts at the last check. Absent if the flush ended before checking them after its wait. */
   readonly suppression?: Suppression | undefined;
   /** Time of the target's previous notification, if one is known. */

@@ -107,7 +107,7 @@ const CLUSTER_FLAGS = {
     help: 'Additional time that each instance waits after the previous one before it checks whether to send a notification.',
   }),
   'cluster.settle-timeout': duration('1m0s', DEFAULTS.settleTimeoutMs, {
-    help: 'Maximum time to wait for the log to be read before sending notifications.',
+    help: 'Maximum time to wait for the log to be read before sending notifications. The wait ends early if the log does not answer for 5s.',
   }),
   'cluster.label': text('', { help: 'Name of the cluster. Instances with the same log and label form a cluster.' }),
 };

@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
-import { open, readFile, rename } from 'node:fs/promises';
+import { readFile, readlink, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 
 import type { NotificationEntry, Silence } from '@tandem/alertmanager';
-import type { SnapshotOutcome } from '@tandem/alertmanager/snapshot';
+import { readNflogSnapshot, readSilencesSnapshot, type SnapshotOutcome } from '@tandem/alertmanager/snapshot';
 import { TandemError } from '@tandem/runtime/errors';
+
+import { replaceFile } from './replace-file.ts';
 
 export interface Snapshots {
   readonly silences: readonly Silence[];
@@ -13,6 +15,11 @@ export interface Snapshots {
 
 /** Lists the imported files. Deleting it causes them to be imported again. */
 const MARKER = 'tandem-imported.json';
+
+/** The folder in which Tandem's instances keep their own snapshots. */
+export const COPIES = 'alerts';
+
+export type SnapshotFile = 'silences' | 'nflog';
 
 /** Digests by file name. Missing files have no entry. */
 type Digests = Readonly<Record<string, string>>;
@@ -33,14 +40,12 @@ export class SnapshotDirectory {
    * @throws {TandemError} `TANDEM_ALERTS_SNAPSHOT` for an unreadable file, which also stops Alertmanager from starting
    */
   async read(): Promise<Snapshots | undefined> {
-    const silences = await this.#bytes('silences');
-    const nflog = await this.#bytes('nflog');
+    const silences = await this.#foreignBytes('silences');
+    const nflog = await this.#foreignBytes('nflog');
     this.#digests = { ...computeDigest('silences', silences), ...computeDigest('nflog', nflog) };
     const marked = await this.#marked();
     const isNew = Object.entries(this.#digests).some(([file, digest]) => marked[file] !== digest);
     if (!isNew) return undefined;
-    // Loaded lazily, because most starts have nothing to import.
-    const { readNflogSnapshot, readSilencesSnapshot } = await import('@tandem/alertmanager/snapshot');
     return {
       silences: this.#records('silences', silences, readSilencesSnapshot),
       entries: this.#records('nflog', nflog, readNflogSnapshot),
@@ -54,15 +59,28 @@ export class SnapshotDirectory {
    * @throws Error if the marker cannot be written
    */
   async markImported(): Promise<void> {
-    const marker = path.join(this.#directory, MARKER);
-    const written = await open(`${marker}.new`, 'w');
-    try {
-      await written.writeFile(`${JSON.stringify(this.#digests)}\n`);
-      await written.sync();
-    } finally {
-      await written.close();
-    }
-    await rename(`${marker}.new`, marker);
+    await replaceFile(path.join(this.#directory, MARKER), `${JSON.stringify(this.#digests)}\n`);
+  }
+
+  /**
+   * Makes Alertmanager's file a link to a snapshot of Tandem's, so that an Alertmanager can take over again. It reads
+   * through the link and then replaces it. A file of its own stays until it is imported, and is then renamed.
+   *
+   * @returns whether the link is in place
+   */
+  async link(file: SnapshotFile, snapshot: string): Promise<boolean> {
+    const place = path.join(this.#directory, file);
+    const digest = computeDigest(file, await this.#foreignBytes(file))[file];
+    if (digest === undefined) await rm(place, { force: true });
+    else if (digest === (await this.#marked())[file]) await rename(place, `${place}.imported`);
+    else return false;
+    await symlink(path.relative(this.#directory, snapshot), place);
+    return true;
+  }
+
+  async #foreignBytes(file: SnapshotFile): Promise<Buffer | undefined> {
+    const target = await readlink(path.join(this.#directory, file)).catch(() => '');
+    return target.startsWith(COPIES + path.sep) ? undefined : this.#bytes(file);
   }
 
   #records<T>(file: string, bytes: Buffer | undefined, read: (bytes: Uint8Array) => SnapshotOutcome<T>): readonly T[] {
@@ -99,7 +117,7 @@ export class SnapshotDirectory {
   }
 }
 
-function isMissing(error: unknown): boolean {
+export function isMissing(error: unknown): boolean {
   return typeof error === 'object' && error !== null && 'code' in error && error.code === 'ENOENT';
 }
 

@@ -85,14 +85,20 @@ const BATCH = 500;
 export async function appendSnapshots(snapshots: Snapshots, options: AppendSnapshotsOptions): Promise<boolean> {
   const { silences, nflog, nowMs, retentionMs, metrics } = options;
   const { records } = metrics.instruments(IMPORT_METRICS);
-  const retained = snapshots.silences.filter((silence) => silenceRetainedUntilMs(silence, retentionMs) > nowMs);
-  const live = snapshots.entries.filter(({ expiresAtMs }) => expiresAtMs > nowMs);
+  const { silences: retained, entries: live } = unexpired(snapshots, nowMs, retentionMs);
   if (!(await inBatches(retained, silences)) || !(await inBatches(live, nflog))) return false;
   records.inc({ file: 'silences', outcome: 'taken' }, retained.length);
   records.inc({ file: 'silences', outcome: 'expired' }, snapshots.silences.length - retained.length);
   records.inc({ file: 'nflog', outcome: 'taken' }, live.length);
   records.inc({ file: 'nflog', outcome: 'expired' }, snapshots.entries.length - live.length);
   return true;
+}
+
+export function unexpired({ silences, entries }: Snapshots, nowMs: number, retentionMs: number): Snapshots {
+  return {
+    silences: silences.filter((silence) => silenceRetainedUntilMs(silence, retentionMs) > nowMs),
+    entries: entries.filter(({ expiresAtMs }) => expiresAtMs > nowMs),
+  };
 }
 
 async function inBatches<T>(records: readonly T[], topic: ImportTopic<T>): Promise<boolean> {

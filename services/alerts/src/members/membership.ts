@@ -4,6 +4,7 @@ import { headersOf, memberRecord } from '@tandem/records';
 import type { Clock } from '@tandem/runtime/time';
 
 import { FollowedTopic, type TopicOptions } from '../log/followed-topic.ts';
+import type { Hearing } from './hearing.ts';
 import type { LogClock } from './log-clock.ts';
 
 /** Time after which an instance that vanished without leaving is deleted. */
@@ -17,6 +18,7 @@ interface MembershipOptions extends TopicOptions {
   readonly memberTimeoutMs: number;
   readonly localClock: Clock;
   readonly clock: LogClock;
+  readonly hearing: Hearing;
   /** Called when the set of live instances changes. */
   readonly onChange: () => void;
 }
@@ -108,18 +110,23 @@ export class Membership {
   }
 
   #apply(name: string, record: LogRecord): void {
-    const { own, clock, onError, onChange } = this.#options;
+    const { own, clock, hearing, onError, onChange } = this.#options;
     const decoded = record.value === null ? undefined : memberRecord.decode(record);
     if (decoded === undefined) {
       this.#table.left(name, record.timestampMs);
       this.#sawOthersAt(record.timestampMs);
+      hearing.heardPeer(name, record.timestampMs);
     } else if (decoded.ok) {
       const { startedAtMs: _startedAtMs, sentAtMs, ...member } = decoded.value;
       this.#table.recordHeartbeat(member, record.timestampMs);
       if (member.life === own.life) {
         clock.observe(sentAtMs, record.timestampMs);
         this.#table.followClock(record.timestampMs);
-      } else this.#sawOthersAt(record.timestampMs);
+        hearing.heardItself();
+      } else {
+        this.#sawOthersAt(record.timestampMs);
+        hearing.heardPeer(name, record.timestampMs);
+      }
     } else onError(new Error(decoded.problem));
     if (this.#refresh()) onChange();
   }

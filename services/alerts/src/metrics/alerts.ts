@@ -32,7 +32,7 @@ export const INTAKE_METRICS = {
   }),
   dropped: counter({
     name: 'tandem_alerts_dropped_alerts_total',
-    help: 'Alerts dropped, by reason: outbox-full (too many are waiting for the log), late-copy (its episode was already resolved, which is normal with several senders).',
+    help: 'Alerts dropped, by reason: outbox-full (too many are waiting for the log), late-copy (its episode was already resolved, which is normal with several senders), stale (it may have expired while the process was frozen).',
     labels: ['reason'],
   }),
   waiting: gauge({
@@ -42,6 +42,19 @@ export const INTAKE_METRICS = {
   waitingEntries: gauge({
     name: 'tandem_alerts_waiting_entries',
     help: 'Notification log entries waiting to be appended.',
+  }),
+  unsharedSilences: gauge({
+    name: 'tandem_alerts_unshared_silences',
+    help: 'Silences that this instance applies although it has not seen their last change in the log.',
+  }),
+  copyErrors: counter({
+    name: 'tandem_alerts_local_copy_errors_total',
+    help: 'Failed writes of the copy of silences and notifications in --storage.path. They are retried.',
+  }),
+  withReplicaLabel: counter({
+    name: 'tandem_alerts_replica_label_alerts_total',
+    help: 'Alerts posted with a replica label that is not dropped, by its name. Each replica’s copy is an alert of its own.',
+    labels: ['label'],
   }),
   droppedEntries: counter({
     name: 'tandem_alerts_dropped_entries_total',
@@ -75,6 +88,11 @@ export const DISPATCHER_METRICS = {
   failedFlushes: counter({
     name: 'tandem_alerts_broken_flushes_total',
     help: 'Flushes that failed with an internal error. The next tick retries them.',
+  }),
+  failing: gauge({
+    name: 'tandem_alerts_failing_notifications',
+    help: 'Notifications that are still due after a failed attempt, by receiver, integration and reason. It is absent if there are none.',
+    labels: ['receiver', 'integration', 'reason'],
   }),
   receivers: gauge({ name: 'alertmanager_receivers', help: 'Number of configured receivers.' }),
   integrations: gauge({

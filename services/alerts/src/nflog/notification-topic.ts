@@ -19,6 +19,8 @@ import type { NotificationLog } from './notification-log.ts';
 export interface NotificationTopicOptions extends TopicOptions {
   /** Called for an entry that is too large for the log. Other instances will not learn of that notification. */
   readonly onTooLarge: (target: NotificationTarget) => void;
+  /** Called when an entry is added, replaced or deleted. */
+  readonly onEntryChanged?: () => void;
 }
 
 type AppendResult = 'appended' | 'unavailable' | 'too-large';
@@ -27,6 +29,9 @@ type AppendResult = 'appended' | 'unavailable' | 'too-large';
  * An abandoned claim shows that its owner may have notified the target. It is kept long enough for a flush to see it.
  */
 const ABANDONED_CLAIM_MS = 3_600_000;
+
+/** Maximum number of records per append. */
+const MAX_RECORDS = 2000;
 
 /** Records of one target. */
 interface TargetRecords {
@@ -50,6 +55,8 @@ export class NotificationTopic implements NotificationLog {
   readonly #parts = new EntryParts();
   /** The newest entry of each target that has yet to be appended. */
   readonly #pending = new Map<string, PendingEntry>();
+  /** The keys of the entries that were adopted or made here, and have not been seen in the log. */
+  readonly #unseen = new Set<string>();
   #flushing: Promise<boolean> | undefined;
   #isRetrying = false;
 
@@ -73,6 +80,27 @@ export class NotificationTopic implements NotificationLog {
     return this.#states.get(key) ?? {};
   }
 
+  *entries(): IterableIterator<NotificationEntry> {
+    for (const { entry } of this.#states.values()) if (entry !== undefined) yield entry;
+  }
+
+  /** Takes entries that do not come from the log, unless later ones are known. */
+  adopt(entries: readonly NotificationEntry[]): void {
+    for (const entry of entries) this.#adopt(entry, undefined);
+  }
+
+  /** Appends the adopted entries that the log lacks, once it has been read. Returns false if they have to wait. */
+  async share(): Promise<boolean> {
+    for (const key of this.#unseen) {
+      const { entry } = this.known(key);
+      if (entry === undefined || this.#pending.has(key)) continue;
+      this.#pending.set(key, { target: entry.target, written: this.#codec.entry(entry, undefined), release: [] });
+    }
+    const isShared = await this.#flush();
+    if (!isShared) void this.#flushLater();
+    return isShared;
+  }
+
   async readToEnd(key: string, signal: AbortSignal): Promise<TargetState | undefined> {
     const isRead = this.topic.isOpen && (await this.#flush()) && (await this.topic.readToEnd(key, signal));
     return isRead ? this.known(key) : undefined;
@@ -85,8 +113,7 @@ export class NotificationTopic implements NotificationLog {
   async record(entry: NotificationEntry, claim: Omit<Claim, 'untilMs'> | undefined): Promise<void> {
     const { target } = entry;
     const key = notificationKey(target);
-    const record = { kind: 'entry', entry, claimId: claim?.id } as const;
-    this.#update(key, applyNotification(this.known(key), record, this.#options.clock.now()));
+    this.#adopt(entry, claim?.id);
     const release =
       claim === undefined ? (this.#pending.get(key)?.release ?? []) : [this.#codec.release(key, claim.owner)];
     this.#pending.set(key, { target, written: this.#codec.entry(entry, claim?.id), release });
@@ -98,16 +125,9 @@ export class NotificationTopic implements NotificationLog {
   }
 
   /** Appends the imported entries that are newer than the known ones. Returns whether that succeeded. */
-  async import(entries: readonly NotificationEntry[]): Promise<boolean> {
-    const isNew = (entry: NotificationEntry): boolean => {
-      const existing = this.known(notificationKey(entry.target)).entry;
-      return existing === undefined || existing.timestampMs < entry.timestampMs;
-    };
-    const newer = entries.filter(isNew);
-    const appended = await this.#append(
-      newer.map((entry) => ({ target: entry.target, written: this.#codec.entry(entry, undefined) })),
-    );
-    return appended === 'appended';
+  import(entries: readonly NotificationEntry[]): Promise<boolean> {
+    this.adopt(entries);
+    return this.share();
   }
 
   /**
@@ -148,6 +168,12 @@ export class NotificationTopic implements NotificationLog {
       signal.addEventListener('abort', wake);
       if (signal.aborted) wake();
     });
+  }
+
+  #adopt(entry: NotificationEntry, claimId: string | undefined): void {
+    const key = notificationKey(entry.target);
+    this.#update(key, applyNotification(this.known(key), { kind: 'entry', entry, claimId }, this.#options.clock.now()));
+    if (this.known(key).entry === entry) this.#unseen.add(key);
   }
 
   /** Appends pending entries. Returns whether all that were pending at the call are now in the log. */
@@ -202,8 +228,13 @@ export class NotificationTopic implements NotificationLog {
       const partition = topic.partitionOf(notificationKey(target));
       return written.map((record) => ({ ...record, partition }));
     });
-    const appending = (): Promise<AppendResult> => topic.append(records).then(() => 'appended', classifyAppendError);
-    return (await topic.withTimeout(appending)) ?? 'unavailable';
+    for (let from = 0; from < records.length; from += MAX_RECORDS) {
+      const appending = (): Promise<AppendResult> =>
+        topic.append(records.slice(from, from + MAX_RECORDS)).then(() => 'appended', classifyAppendError);
+      const result = (await topic.withTimeout(appending)) ?? 'unavailable';
+      if (result !== 'appended') return result;
+    }
+    return 'appended';
   }
 
   #read(name: string, record: LogRecord): string | undefined {
@@ -225,13 +256,19 @@ export class NotificationTopic implements NotificationLog {
       // An unexpired entry is newer than the one this tombstone was meant for.
       const isPast = state.entry === undefined || state.entry.expiresAtMs <= appendedAtMs;
       this.#update(key, isPast ? { claim: state.claim } : state);
+    } else if (change.kind === 'entry') {
+      // An entry from here may be far later than a record of the log without any clock being wrong.
+      const atMs = this.#unseen.has(key) ? this.#options.clock.now() : appendedAtMs;
+      this.#update(key, applyNotification(state, { ...change, entry: this.#parts.join(key, change.entry) }, atMs));
+      if (this.known(key).entry?.timestampMs === change.entry.timestampMs) this.#unseen.delete(key);
     } else {
-      const whole = change.kind === 'entry' ? { ...change, entry: this.#parts.join(key, change.entry) } : change;
-      this.#update(key, applyNotification(state, whole, appendedAtMs));
+      this.#update(key, applyNotification(state, change, appendedAtMs));
     }
   }
 
   #update(key: string, state: TargetState): void {
+    if (state.entry !== this.known(key).entry) this.#options.onEntryChanged?.();
+    if (state.entry === undefined) this.#unseen.delete(key);
     if (state.entry === undefined && state.claim === undefined) this.#states.delete(key);
     else this.#states.set(key, state);
     for (const wake of this.#changes.get(key) ?? []) wake();

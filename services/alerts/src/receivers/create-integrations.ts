@@ -11,11 +11,15 @@ import { checkTls, type Environment, Redactor } from '@tandem/runtime/http-clien
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { RouteLabelRenderer } from '../dispatch/routing.ts';
+import { MAX_REQUESTS } from '../dispatch/send-slots.ts';
 import { Driver } from './common/driver.ts';
 import type { OwnLog } from './common/receiver-type.ts';
 import { integrationsOf } from './registry.ts';
 import { routeLabelRenderer } from './route-labels.ts';
 import { refersToSecretManager, unsupportedReceivers } from './unsupported.ts';
+
+/** An instance whose packets are dropped has to fail this soon, so that the next one can send. */
+const CONNECT_TIMEOUT_MS = 15_000;
 
 export interface IntegrationsOptions {
   /** `--web.external-url` without a trailing slash. */
@@ -79,6 +83,8 @@ function createDrivers(
     templates,
     externalUrl,
     ownLog: options.ownLog,
+    maxConnections: MAX_REQUESTS,
+    connectTimeoutMs: CONNECT_TIMEOUT_MS,
   };
   return integrationsOf(receiver).map(({ definition, config, index, path }) => {
     const source = { receiver: receiver.name, integration: `${definition.type}[${index}]` };

@@ -1,11 +1,12 @@
 import type { ConditionalLabelDrop } from '@tandem/alertmanager';
 import { describeError } from '@tandem/runtime/errors';
-import { CANCELLED, type Clock, sleep } from '@tandem/runtime/time';
+import { CANCELLED, type Clock, Deadline, sleep } from '@tandem/runtime/time';
 
 import type { ApiBackend } from '../api/backend.ts';
 import { type DispatchContext, Dispatcher } from '../dispatch/dispatcher.ts';
 import { FailureLog } from '../dispatch/failure-log.ts';
 import { type AlertsConfig, createRouting, type Routing } from '../dispatch/routing.ts';
+import { unexpired } from '../import/snapshot-import.ts';
 import { DISPATCHER_METRICS, INTAKE_METRICS, SILENCE_METRICS } from '../metrics/alerts.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
 import { measuredNotificationLog } from '../nflog/notification-log.ts';
@@ -14,10 +15,12 @@ import { sharedAbortController } from '../time/shared-abort.ts';
 import { serviceBackend } from './api-backend.ts';
 import { registerGauges } from './gauges.ts';
 import { type AlertsOptions, type AlertsService, DEFAULT_HEARTBEAT_MS } from './options.ts';
-import { createStores, type Stores } from './stores.ts';
+import { createStores, type Running, type Stores } from './stores.ts';
 
 /** Interval at which the state looks for records that are missing from the log. */
 const REPAIR_INTERVAL_MS = 1000;
+/** A start goes on without the log once that has not answered for this long, which allows for connecting. */
+const NO_ANSWER_MS = 5000;
 /** Deadline for the whole shutdown. */
 const STOP_MS = 5000;
 /** The part of that deadline in which notifications in flight may finish. */
@@ -42,18 +45,17 @@ class Alerts implements AlertsService {
   readonly #stopping = sharedAbortController();
   /** Stops all reading and writing. It is aborted last. */
   readonly #closed = sharedAbortController();
-  /** Wakes the requests that wait for the log to be read. */
-  readonly #loaded = sharedAbortController();
+  /** Wakes the requests that wait for the first dispatcher. */
+  readonly #ready = sharedAbortController();
   readonly #counts;
   readonly #nflogCounts;
   #routing: Routing;
   #dropBeside: readonly ConditionalLabelDrop[];
   /** Stopped dispatchers that still have notifications in flight. */
   readonly #draining = new Set<Promise<void>>();
-  /** Undefined until the log is loaded or the settle timeout has passed. */
+  /** Undefined until the log is loaded, or the start has stopped waiting for it. */
   #dispatcher: Dispatcher | undefined;
   #isLoaded = false;
-  #handledUntilMs: number | undefined;
   /** The time up to which silences have been collected. */
   #collectedMs: number | undefined;
 
@@ -62,22 +64,25 @@ class Alerts implements AlertsService {
     this.#dropBeside = options.settings.dropBeside ?? [];
     this.#nflogCounts = options.metrics.instruments(NFLOG_METRICS);
     this.#counts = { ...options.metrics.instruments(INTAKE_METRICS), ...options.metrics.instruments(SILENCE_METRICS) };
-    this.#stores = createStores(options, this.#closed.signal, () => this.#dispatcher);
-    this.clock = this.#stores.clock;
-    this.#context = dispatchContext(options, this.#stores);
     this.#routing = createRouting(options);
-    this.backend = serviceBackend(options, this.#stores, {
+    const running: Running = {
       routing: () => this.#routing,
       dispatcher: () => this.#dispatcher,
       dropBeside: () => this.#dropBeside,
       isLoaded: () => this.#isLoaded,
-      loaded: this.#loaded.signal,
-    });
-    registerGauges({ options, stores: this.#stores, backend: this.backend, config: () => this.#routing });
+      ready: this.#ready.signal,
+    };
+    this.#stores = createStores(options, this.#closed.signal, running);
+    this.clock = this.#stores.clock;
+    this.#context = dispatchContext(options, this.#stores);
+    this.backend = serviceBackend(options, this.#stores, running);
+    registerGauges({ options, stores: this.#stores, backend: this.backend, running });
   }
 
   start(): void {
-    void this.#load().then(() => this.#loaded.abort(CANCELLED));
+    this.#adoptLocalCopy();
+    void this.#load();
+    void this.#every('alerts pulse', REPAIR_INTERVAL_MS, () => this.#pulse());
     void this.#every('alerts heartbeats', this.#options.heartbeatMs ?? DEFAULT_HEARTBEAT_MS, () =>
       this.#stores.membership.sendHeartbeat(),
     );
@@ -90,7 +95,7 @@ class Alerts implements AlertsService {
   reload(config: AlertsConfig): void {
     this.#stores.membership.configHash = config.hash;
     this.#routing = createRouting(config);
-    if (this.#dispatcher !== undefined) this.#restartDispatcher();
+    if (this.#dispatcher !== undefined) this.#startDispatcher(this.#stopDispatcher());
   }
 
   dropBeside(labels: readonly ConditionalLabelDrop[]): void {
@@ -98,31 +103,64 @@ class Alerts implements AlertsService {
   }
 
   async stop(): Promise<void> {
-    const { membership, writer } = this.#stores;
+    const { membership, writer, savers } = this.#stores;
     this.#stopping.abort();
+    this.#ready.abort(CANCELLED);
     this.#stopDispatcher();
     await Promise.all(this.#draining);
     const limit = { clock: this.clock, timeoutMs: LAST_APPEND_MS, signal: this.#closed.signal };
-    await Promise.all([withLogTimeout(() => writer.flush(), limit), withLogTimeout(() => membership.leave(), limit)]);
+    const lastWrites = [writer.flush(), membership.leave(), savers.silences.saved(), savers.nflog.saved()];
+    await withLogTimeout(() => Promise.allSettled(lastWrites), limit);
     this.#closed.abort();
   }
 
-  /** Loads the log and starts dispatching. If loading takes too long, dispatching starts early from partial state. */
+  #adoptLocalCopy(): void {
+    const { localCopy, settings } = this.#options;
+    for (const stored of localCopy?.takeStored() ?? []) {
+      const { silences, entries } = unexpired(stored, this.clock.now(), settings.retentionMs);
+      this.#stores.silences.adopt(silences);
+      this.#stores.nflog.adopt(entries);
+    }
+  }
+
+  /** A copy is trusted only while it is recent, so it is also written when nothing has changed. */
+  #renewLocalCopy(): void {
+    for (const saver of Object.values(this.#stores.savers)) saver.changed();
+  }
+
+  /** Loads the log and starts dispatching. If the log is away or too slow, dispatching starts from the local copy. */
   async #load(): Promise<void> {
-    const { settleTimeoutMs } = this.#options.settings;
     const loading = this.#readLog();
-    await Promise.race([loading, sleep(settleTimeoutMs, this.#stopping.signal, this.clock)]);
+    const settling = new Deadline(this.#options.settings.settleTimeoutMs, this.#stopping.signal, this.clock);
+    await Promise.race([loading, this.#whileLogAnswers(settling.signal)]);
+    settling.cancel();
     if (this.#stopping.signal.aborted) return;
     if (!this.#isLoaded) {
       this.#options.logger.warn({}, 'cannot read the log, notifying from partial state');
-      this.#restartDispatcher();
+      this.#startDispatcher();
       await loading;
       if (this.#isStopping()) return;
+      // Regroup, now that all of the state is known.
+      this.#stopDispatcher();
+      this.#routing = createRouting(this.#routing);
     }
-    // If dispatching began on partial state, regroup now that all of it is known.
-    if (this.#dispatcher !== undefined) this.#routing = createRouting(this.#routing);
-    this.#restartDispatcher();
+    this.#startDispatcher();
+    this.#renewLocalCopy();
     this.#options.logger.info({ alerts: this.#stores.state.alerts.size }, 'loaded alerts from the log');
+    await this.#stores.nflog.share();
+  }
+
+  /** Resolves once the log has stopped answering for the silences, or the signal aborts. */
+  async #whileLogAnswers(signal: AbortSignal): Promise<void> {
+    const { log, topics } = this.#options;
+    const { clock } = this;
+    const answers = async (timeout: AbortSignal): Promise<boolean> => {
+      while (await sleep(REPAIR_INTERVAL_MS, timeout, clock)) {
+        if ((await log.bounds(topics.silences, 0).catch(() => undefined)) !== undefined) return true;
+      }
+      return false;
+    };
+    while (await withLogTimeout(answers, { clock, timeoutMs: NO_ANSWER_MS, signal }));
   }
 
   async #readLog(): Promise<void> {
@@ -131,9 +169,7 @@ class Alerts implements AlertsService {
     await Promise.all([
       ...topics.map((topic) => topic.follow()),
       membership.topic.readAllToEnd().then(() => {
-        // The last heartbeat before our first one shows since when the groups have been unattended.
-        this.#handledUntilMs = membership.othersSeenAtMs;
-        this.#collectedMs = this.#handledUntilMs ?? this.clock.now();
+        this.#collectedMs = membership.othersSeenAtMs ?? this.clock.now();
         return membership.sendHeartbeat();
       }),
     ]);
@@ -152,11 +188,14 @@ class Alerts implements AlertsService {
     }
   }
 
-  /** Starts a dispatcher for the current routing. It takes over the ticks where the previous one stops. */
-  #restartDispatcher(): void {
-    const handledUntilMs = this.#stopDispatcher() ?? this.#handledUntilMs;
+  /**
+   * Starts a dispatcher for the current routing. Unless it takes the ticks over from another one, it makes up for the
+   * last tick of every group, because a process may have died during that flush.
+   */
+  #startDispatcher(handledUntilMs?: number): void {
     this.#dispatcher = new Dispatcher(this.#routing, this.#context, handledUntilMs);
     this.#dispatcher.start();
+    this.#ready.abort(CANCELLED);
   }
 
   /** Returns the log time up to which the dispatcher handled its ticks. Its sends finish in the background. */
@@ -168,13 +207,20 @@ class Alerts implements AlertsService {
     return handledUntilMs;
   }
 
+  #pulse(): void {
+    const { stalePosts, hearing } = this.#stores;
+    stalePosts.pulse(this.clock.now());
+    if (hearing.isDeaf) this.#dispatcher?.ownersChanged();
+  }
+
   async #repairLog(): Promise<void> {
-    const { state, writer } = this.#stores;
+    const { state, writer, silences } = this.#stores;
     if (this.#isLoaded) {
       const changes = state.repairLog(this.clock.now());
       this.#dispatcher?.updateTimers(changes);
     }
     if (state.outbox.size > 0) await writer.flush();
+    if (this.#isLoaded) await silences.share();
   }
 
   async #collectAlerts(): Promise<void> {
@@ -187,6 +233,7 @@ class Alerts implements AlertsService {
   async #maintain(): Promise<void> {
     const { silences, membership } = this.#stores;
     const nowMs = this.#nextCollectedMs();
+    this.#renewLocalCopy();
     if (!this.#isLoaded || !this.#isFirst()) return;
     const { topics } = this.#options;
     this.#counts.maintenance.inc();
@@ -228,7 +275,7 @@ class Alerts implements AlertsService {
     return this.#stopping.signal.aborted;
   }
 
-  #every(name: string, intervalMs: number, work: () => Promise<void>): Promise<void> {
+  #every(name: string, intervalMs: number, work: () => unknown): Promise<void> {
     const task = { name, problem: 'a periodic task has failed', signal: this.#stopping.signal, isVital: true };
     return this.#stores.supervisor.repeat(task, { intervalMs }, work);
   }
@@ -236,7 +283,7 @@ class Alerts implements AlertsService {
 
 function dispatchContext(options: AlertsOptions, stores: Stores): DispatchContext {
   const { settings, observers, instance, random, newId, logger, metrics } = options;
-  const { clock, nflog, membership, silences, state, writer } = stores;
+  const { clock, nflog, membership, hearing, silences, state, writer } = stores;
   const { failedFlushes } = metrics.instruments(DISPATCHER_METRICS);
   const { resolutionsDropped } = metrics.instruments(NFLOG_METRICS);
   const failures = new FailureLog(logger, clock);
@@ -250,8 +297,12 @@ function dispatchContext(options: AlertsOptions, stores: Stores): DispatchContex
     owner: instance.name,
     newClaimId: newId,
     random,
-    position: () => (hasOwners ? 0 : membership.position()),
-    owns: hasOwners ? (group) => membership.owns(group.group.key) : undefined,
+    hearing,
+    // An instance that has failed steps back, or it might win the claim at every tick.
+    position: (hasFailed) =>
+      (hasOwners ? 0 : membership.position()) + Number(hasFailed && membership.live().length > 1),
+    // Without the log, an owner may be dead or may lack the alerts.
+    owns: hasOwners ? (group) => hearing.isDeaf || membership.owns(group.group.key) : undefined,
     peerTimeoutMs: settings.peerTimeoutMs,
     retentionMs: settings.retentionMs,
     graceMs: GRACE_MS,

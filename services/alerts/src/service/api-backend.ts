@@ -11,10 +11,14 @@ import type { Running, Stores } from './stores.ts';
 /** Maximum time a list request waits for the log to load. */
 const LIST_TIMEOUT_MS = 5000;
 
+const UNSHARED = 'The log has not confirmed this silence. Until it does, other instances may not know its last change.';
+const UNSAVED = 'It is not safe on the disk either, so a restart may lose it.';
+
 /** Serves API v2 from the running service. */
 export function serviceBackend(options: AlertsOptions, stores: Stores, running: Running): ApiBackend {
-  const { clock, state, silences, membership } = stores;
+  const { clock, state, silences, membership, savers } = stores;
   const { routing, isLoaded } = running;
+  const isReady = (): boolean => running.dispatcher() !== undefined;
   /** The formatted configuration, cached until the next reload. */
   let cached: { readonly routing: Routing; readonly config: ActiveConfig } | undefined;
   return {
@@ -39,14 +43,18 @@ export function serviceBackend(options: AlertsOptions, stores: Stores, running: 
     routeLabels: (group) => routeLabelsOf(routing(), group, clock.now()),
     silences: () => silences.table.values(),
     silence: (id) => silences.table.get(id),
+    silenceWarning: (id) => {
+      if (!silences.unshared.has(id)) return undefined;
+      return options.localCopy?.isReadAtStart && !savers.silences.isFailing ? UNSHARED : `${UNSHARED} ${UNSAVED}`;
+    },
     setSilence: (id, requested) => silences.set(id, requested),
     expireSilence: (id) => silences.expire(id),
     members: () => membership.live(),
     clusterStatus: () => (options.settings.clusterDisabled ? 'disabled' : isLoaded() ? 'ready' : 'settling'),
-    isLoaded,
-    waitUntilLoaded: async () => {
-      if (!isLoaded()) await sleep(LIST_TIMEOUT_MS, running.loaded, clock);
-      return isLoaded();
+    isReady,
+    waitUntilReady: async () => {
+      if (!isReady()) await sleep(LIST_TIMEOUT_MS, running.ready, clock);
+      return isReady();
     },
   };
 }

@@ -1,18 +1,17 @@
 import { type Alert, isResolved, silenceState } from '@tandem/alertmanager';
 
 import type { ApiBackend } from '../api/backend.ts';
-import type { AlertsConfig } from '../dispatch/routing.ts';
 import { DISPATCHER_METRICS, INTAKE_METRICS, SILENCE_METRICS } from '../metrics/alerts.ts';
 import { CLUSTER_METRICS } from '../metrics/instance.ts';
 import { inSlices } from '../time/slices.ts';
 import type { AlertsOptions } from './options.ts';
-import type { Stores } from './stores.ts';
+import type { Running, Stores } from './stores.ts';
 
 interface GaugeSources {
   readonly options: Pick<AlertsOptions, 'metrics' | 'settings' | 'instance'>;
   readonly stores: Stores;
   readonly backend: ApiBackend;
-  readonly config: () => AlertsConfig;
+  readonly running: Running;
 }
 
 const MS = 1000;
@@ -25,14 +24,21 @@ export function registerGauges(observed: GaugeSources): void {
   for (const status of ['firing', 'resolved']) intake.received.inc({ status, version: 'v2' }, 0);
   intake.invalid.inc({ version: 'v2' }, 0);
   if (!settings.alertNamesInMetrics) intake.limited.inc({}, 0);
+  intake.copyErrors.inc(0);
   const cluster = metrics.instruments(CLUSTER_METRICS);
   cluster.enabled.set(settings.clusterDisabled ? 0 : 1);
   cluster.peerInfo.set({ peer: instance.name }, 1);
+  const { failing } = metrics.instruments(DISPATCHER_METRICS);
+  metrics.beforeRead(() => {
+    failing.reset();
+    for (const labels of observed.running.dispatcher()?.failing() ?? []) failing.inc({ ...labels });
+  });
   metrics.beforeRender(async () => {
     await observeStates(observed);
     observeCluster(observed);
     observeConfig(observed);
     intake.waiting.set(observed.stores.state.outbox.size);
+    intake.unsharedSilences.set(observed.stores.silences.unshared.size);
     intake.waitingEntries.set(observed.stores.nflog.pending);
   });
 }
@@ -86,10 +92,10 @@ function observeCluster({ options: { metrics }, stores: { membership, clock }, b
   gauges.clockOffset.set(clock.offsetMs / MS);
 }
 
-function observeConfig({ options: { metrics }, backend, config }: GaugeSources): void {
+function observeConfig({ options: { metrics }, backend, running }: GaugeSources): void {
   const gauges = metrics.instruments(DISPATCHER_METRICS);
   gauges.groups.set([...backend.groups()].length);
-  const { config: active, integrations } = config();
+  const { config: active, integrations } = running.routing();
   gauges.receivers.set(active.receivers.length);
   gauges.integrations.set([...integrations.values()].reduce((count, list) => count + list.length, 0));
   gauges.inhibitionRules.set(active.inhibit_rules.length);

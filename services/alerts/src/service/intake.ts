@@ -24,11 +24,13 @@ const MAX_WAITING = 1_000_000;
  */
 export function createIntake(
   { settings, metrics }: AlertsOptions,
-  { state, writer, clock }: Stores,
+  { state, writer, clock, stalePosts }: Stores,
   running: Running,
 ): ApiBackend['putAlerts'] {
   const counts = metrics.instruments(INTAKE_METRICS);
   const { processing } = metrics.instruments(DISPATCHER_METRICS);
+  const { replicaLabels = [] } = settings;
+  for (const label of replicaLabels) counts.withReplicaLabel.inc({ label }, 0);
 
   const validate = (posted: readonly PostedAlert[], nowMs: number, intake: IntakeSettings): Outcome<Alert>[] => {
     let resolved = 0;
@@ -45,9 +47,14 @@ export function createIntake(
     return outcomes;
   };
 
-  /** Returns false if a limit drops the alert. */
+  /** Returns false if the alert is dropped. */
   const receive = (alert: Alert, nowMs: number): boolean => {
     const fingerprint = computeFingerprint(alert.labels);
+    if (stalePosts.isStale(alert, state.alerts.get(fingerprint), nowMs)) {
+      counts.dropped.inc({ reason: 'stale' });
+      return false;
+    }
+    for (const label of replicaLabels) if (alert.labels.has(label)) counts.withReplicaLabel.inc({ label });
     if (!state.limit.admits(fingerprint, alert, nowMs, (key) => state.alerts.get(key))) {
       counts.limited.inc(settings.alertNamesInMetrics ? { alertname: alert.labels.get('alertname') ?? '' } : {});
       return false;

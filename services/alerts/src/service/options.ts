@@ -7,6 +7,7 @@ import type { Clock } from '@tandem/runtime/time';
 import type { ApiBackend } from '../api/backend.ts';
 import type { AlertsObserver } from '../dispatch/observer.ts';
 import type { AlertsConfig } from '../dispatch/routing.ts';
+import type { LocalCopy } from '../import/local-copy.ts';
 import type { ImportTopics } from '../import/snapshot-import.ts';
 
 /** Full topic names, including any prefix. */
@@ -31,7 +32,7 @@ export interface AlertsSettings {
   readonly alertsGcIntervalMs: number;
   /** `--data.maintenance-interval`: how often silences and entries that are past their retention are removed. */
   readonly maintenanceIntervalMs: number;
-  /** `--cluster.settle-timeout`: how long the first flush waits for an unavailable log. */
+  /** `--cluster.settle-timeout`: how long the first flush waits for a log that answers to be read. */
   readonly settleTimeoutMs: number;
   /** `--dispatch.start-delay`: the minimum time between startup and the first flush. */
   readonly startDelayMs: number;
@@ -52,6 +53,8 @@ export interface AlertsSettings {
   readonly dropLabels: ReadonlySet<string>;
   /** Labels dropped only from alerts that also have a certain other label. Defaults to none. */
   readonly dropBeside?: readonly ConditionalLabelDrop[];
+  /** The labels that tell replicas apart. Alerts that still have one after the drops are counted. */
+  readonly replicaLabels?: readonly string[];
   /** With `all`, every instance flushes a group after its wait. With `owners`, only the group's owner does. */
   readonly mode: 'all' | 'owners';
 }
@@ -76,6 +79,9 @@ export interface AlertsOptions extends AlertsConfig {
   readonly instance: AlertsInstance;
   /** Interval between heartbeats. An instance is considered dead once it has missed six. */
   readonly heartbeatMs?: number | undefined;
+  /** The longest that an expired alert waits for a silent peer, or for its sender after an outage. Default an hour. */
+  readonly patienceMs?: number | undefined;
+  readonly localCopy?: LocalCopy | undefined;
   readonly observers: readonly AlertsObserver[];
   /** Imports external state. It is called after the log has been loaded and before the first flush. */
   readonly importInto?: (topics: ImportTopics) => Promise<void>;

@@ -1,11 +1,13 @@
 import { type ConditionalLabelDrop, formatMatchers, type Silence } from '@tandem/alertmanager';
 import { describeError } from '@tandem/runtime/errors';
 import { Supervisor } from '@tandem/runtime/lifecycle';
-import type { Logger } from '@tandem/runtime/telemetry';
+import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 
 import type { Dispatcher } from '../dispatch/dispatcher.ts';
 import type { Routing } from '../dispatch/routing.ts';
+import type { SnapshotFile } from '../import/snapshot-directory.ts';
 import { FollowedTopic, type TopicOptions } from '../log/followed-topic.ts';
+import { Hearing } from '../members/hearing.ts';
 import { LogClock } from '../members/log-clock.ts';
 import { Membership } from '../members/membership.ts';
 import { INTAKE_METRICS } from '../metrics/alerts.ts';
@@ -14,9 +16,12 @@ import { type SilenceAction, SilenceTopic } from '../silences/silence-topic.ts';
 import { AlertsState } from '../state/alerts-state.ts';
 import { AlertsWriter } from '../state/alerts-writer.ts';
 import { ReadBackCodec } from '../state/read-back-codec.ts';
+import { StalePosts } from '../state/stale-posts.ts';
 import { type AlertsOptions, DEFAULT_HEARTBEAT_MS } from './options.ts';
+import { Saver } from './saver.ts';
 
 const MISSED_HEARTBEATS = 6;
+const PATIENCE_MS = 3_600_000;
 const LOG_TIMEOUT_MS = 3000;
 /** Interval between retries while the log is unavailable. */
 const RETRY_MS = 1000;
@@ -30,11 +35,12 @@ export interface Stores {
   readonly state: AlertsState;
   readonly alertsTopic: FollowedTopic;
   readonly writer: AlertsWriter;
+  readonly stalePosts: StalePosts;
   readonly membership: Membership;
-
+  readonly hearing: Hearing;
   readonly silences: SilenceTopic;
-
   readonly nflog: NotificationTopic;
+  readonly savers: Readonly<Record<SnapshotFile, Saver>>;
 }
 
 /** What changes while the service runs. */
@@ -44,26 +50,25 @@ export interface Running {
   readonly dispatcher: () => Dispatcher | undefined;
   readonly dropBeside: () => readonly ConditionalLabelDrop[];
   readonly isLoaded: () => boolean;
-  /** Aborts when loading has ended. */
-  readonly loaded: AbortSignal;
+  /** Aborts when the first dispatcher starts. */
+  readonly ready: AbortSignal;
 }
 
 /**
  * Connects each store to its topic. Nothing is read until the topics are followed.
  *
  * @param signal stops all reading and writing
- * @param dispatcher returns the active dispatcher, if there is one yet
  */
 export function createStores(
   options: AlertsOptions,
   signal: AbortSignal,
-  dispatcher: () => Dispatcher | undefined,
+  { dispatcher, isLoaded }: Pick<Running, 'dispatcher' | 'isLoaded'>,
 ): Stores {
-  const { log, topics, settings, logger, newId } = options;
+  const { log, topics, settings, logger, newId, localCopy, patienceMs = PATIENCE_MS } = options;
   const { name, address, version } = options.instance;
   const { cluster } = settings;
 
-  const { logErrors, unreadable, dropped, droppedEntries } = options.metrics.instruments(INTAKE_METRICS);
+  const { logErrors, unreadable, dropped, droppedEntries, copyErrors } = options.metrics.instruments(INTAKE_METRICS);
   const clock = new LogClock(options.clock);
   const supervisor = new Supervisor({ logger, metrics: options.metrics, clock });
 
@@ -88,11 +93,38 @@ export function createStores(
     },
   });
 
-  const silences = new SilenceTopic({
+  const throttled = throttleLogger(logger);
+  const saverOf = (file: SnapshotFile, save: () => Promise<void> | undefined): Saver => {
+    const write = async (): Promise<boolean> => {
+      try {
+        await save();
+        return true;
+      } catch (error) {
+        copyErrors.inc();
+        throttled.warn({ file, error: describeError(error) }, 'cannot write the local copy, trying again');
+        return false;
+      }
+    };
+    return new Saver({ clock, signal, write });
+  };
+  const savers = {
+    silences: saverOf('silences', () => localCopy?.saveSilences(silences.table.values())),
+    nflog: saverOf('nflog', () => localCopy?.saveEntries(nflog.entries())),
+  };
+
+  const silences: SilenceTopic = new SilenceTopic({
     ...on(topics.silences),
     ...settings,
     newId,
+    onTableChanged: () => savers.silences.changed(),
+    saved: () => (localCopy?.isReadAtStart ? savers.silences.saved() : Promise.resolve()),
     onChanged: (change, silence) => {
+      if (silences.unshared.has(silence.id)) {
+        logger.warn(
+          { change, id: silence.id },
+          'a change of a silence holds only on this instance until the log is back',
+        );
+      }
       if (settings.logSilences) logSilence(logger, change, silence);
     },
   });
@@ -100,23 +132,34 @@ export function createStores(
     dropped.inc({ reason: 'late-copy' }),
   );
   const codec = new ReadBackCodec(cluster, name);
+  const startedAtMs = options.clock.now();
   const alertsTopic = new FollowedTopic(on(topics.alerts), (key, record) => {
     const decoded = codec.decode(key, record);
     if (decoded.kind === 'unreadable') return decoded.problem;
+    // An instance that has started without the log is already notifying when it reads the past.
+    if (!isLoaded() && record.timestampMs < startedAtMs) {
+      state.replay(decoded, record.timestampMs);
+      return undefined;
+    }
     const changes = state.apply(decoded, record.timestampMs);
     dispatcher()?.updateTimers(changes);
     if (state.outbox.size > 0) void writer.flush();
     return undefined;
   });
-  const writer: AlertsWriter = new AlertsWriter({ ...on(topics.alerts), topic: alertsTopic, state, codec });
+  // A peer that got an alert before the silence that was made for it would page.
+  const prepare = async (): Promise<boolean> => (await silences.share()) || !hearing.isDeaf;
+  const writer: AlertsWriter = new AlertsWriter({ ...on(topics.alerts), topic: alertsTopic, state, codec, prepare });
 
+  const memberTimeoutMs = MISSED_HEARTBEATS * (options.heartbeatMs ?? DEFAULT_HEARTBEAT_MS);
+  const hearing = new Hearing({ clock, timeoutMs: memberTimeoutMs, patienceMs });
   const membership = new Membership(
     {
       ...on(topics.members),
       own: { name, address, version, life: newId() },
       apiUrl: options.instance.apiUrl,
-      startedAtMs: options.clock.now(),
-      memberTimeoutMs: MISSED_HEARTBEATS * (options.heartbeatMs ?? DEFAULT_HEARTBEAT_MS),
+      startedAtMs,
+      memberTimeoutMs,
+      hearing,
       localClock: options.clock,
       clock,
       onChange: () => dispatcher()?.ownersChanged(),
@@ -124,8 +167,9 @@ export function createStores(
     options.hash,
   );
 
-  const nflog = new NotificationTopic({
+  const nflog: NotificationTopic = new NotificationTopic({
     ...on(topics.nflog),
+    onEntryChanged: () => savers.nflog.changed(),
     onTooLarge: ({ groupKey, receiver }) => {
       droppedEntries.inc({ reason: 'too-large' });
       const group = groupKey.slice(0, MAX_LOGGED_KEY);
@@ -133,7 +177,8 @@ export function createStores(
     },
   });
 
-  return { clock, supervisor, state, alertsTopic, writer, membership, silences, nflog };
+  const stalePosts = new StalePosts();
+  return { clock, supervisor, state, alertsTopic, writer, stalePosts, membership, hearing, silences, nflog, savers };
 }
 
 /** Logs a silence change with Alertmanager's message and field names, so that existing log searches work. */

@@ -23,7 +23,7 @@ export type SetSilenceOutcome =
   | { readonly kind: 'not-found' }
   /** The number or size limit for silences was exceeded. The error is Alertmanager's. */
   | { readonly kind: 'limited'; readonly error: string }
-  /** The log is unavailable, and silences are stored nowhere else. */
+  /** The log is unavailable, and the silence to change is not known here. */
   | { readonly kind: 'log-unavailable'; readonly error: string };
 
 export type ExpireSilenceOutcome = 'expired' | 'already-expired' | 'not-found' | 'log-unavailable';
@@ -36,37 +36,75 @@ interface SilenceTopicOptions extends TopicOptions {
   readonly maxSilences: number;
   readonly maxSilenceSizeBytes: number;
   readonly newId: () => string;
-  /** Called once a requested change is in the log. */
+  /** Called after each change of the table. */
+  readonly onTableChanged: () => void;
+  /** Waits until the table is on this instance's disk, as far as that is possible. */
+  readonly saved: () => Promise<unknown>;
+  /** Called once a requested change has been made. */
   readonly onChanged: (change: SilenceAction, silence: Silence) => void;
 }
 
 /** The largest silence that fits in a record together with its key and headers. */
 export const MAX_RECORD_BYTES = 900_000;
 
-/** The silences of a cluster, stored only in the log. An update first reads the silence's partition to the end. */
+/** Records per append, because the log limits the size of a batch. */
+const BATCH = 500;
+
+/** The silences of a cluster. A change takes effect here at once, and reaches the log as soon as that is available. */
 export class SilenceTopic {
   readonly table = new SilenceTable();
   readonly topic: FollowedTopic;
   readonly #options: SilenceTopicOptions;
+  readonly #unshared = new Set<string>();
 
   constructor(options: SilenceTopicOptions) {
     this.#options = options;
     this.topic = new FollowedTopic(options, (id, record) => {
       const decoded = record.value === null ? undefined : decodeSilence(record);
       if (decoded?.ok === false) return decoded.error;
-      if (decoded === undefined) this.table.delete(id);
-      else this.table.put(decoded.value);
+      this.#apply(id, decoded?.value);
       return undefined;
     });
   }
 
-  /** Creates or updates a silence. Resolves once the change is in the log and applied locally. */
+  /** The IDs of the silences whose version here has not been seen in the log. */
+  get unshared(): ReadonlySet<string> {
+    return this.#unshared;
+  }
+
+  /** Takes silences that do not come from the log, unless later versions are known. */
+  adopt(silences: readonly Silence[]): void {
+    for (const silence of silences) if (this.table.put(silence)) this.#unshared.add(silence.id);
+    this.#options.onTableChanged();
+  }
+
+  /** Appends what the log turns out to lack. Returns false if it is unavailable. */
+  async share(): Promise<boolean> {
+    const ids = [...this.#unshared];
+    for (let from = 0; from < ids.length; from += BATCH) {
+      const batch = ids.slice(from, from + BATCH);
+      if ((await Promise.all(batch.map((id) => this.topic.readToEnd(id)))).includes(false)) return false;
+      const lacking = batch.filter((id) => this.#unshared.has(id)).flatMap((id) => this.table.get(id) ?? []);
+      if (!(await this.#append(lacking))) return false;
+    }
+    return true;
+  }
+
+  #apply(id: string, logged: Silence | undefined): void {
+    if (logged === undefined) this.table.delete(id);
+    if (logged === undefined || this.table.put(logged)) this.#options.onTableChanged();
+    // Compaction keeps the last record, so a later version has to follow an earlier one that came late.
+    if (logged?.updatedAtMs === this.table.get(id)?.updatedAtMs) this.#unshared.delete(id);
+    else this.#unshared.add(id);
+  }
+
+  /** Creates or updates a silence. Resolves once the change is in the log, or that has turned out to be unavailable. */
   async set(id: string | undefined, requested: RequestedSilence): Promise<SetSilenceOutcome> {
     const checked = this.#check(requested);
     if ('kind' in checked) return checked;
-    if (id !== undefined && !(await this.topic.readToEnd(id))) return LOG_UNAVAILABLE;
+    const hasLog = id === undefined || (await this.topic.readToEnd(id));
     const existing = id === undefined ? undefined : this.table.get(id);
-    if (id !== undefined && existing === undefined) return { kind: 'not-found' };
+    if (id !== undefined && existing === undefined) return hasLog ? { kind: 'not-found' } : LOG_UNAVAILABLE;
     const { clock, newId } = this.#options;
     const versionMs = nextVersionMs(existing, clock.now());
     // The next version of a silence from a clock that was ahead would be in the future too, so a new one replaces it.
@@ -78,7 +116,7 @@ export class SilenceTopic {
       ...setSilence(isReplaced ? undefined : existing, wanted, nowMs, newId()),
       ...(expired && { expired }),
     };
-    return this.#checkLimits(change) ?? this.#commit(change, existing);
+    return this.#checkLimits(change) ?? this.#commit(change, existing, hasLog);
   }
 
   /** Rejects a silence that cannot fit in a record before compiling its regular expressions. */
@@ -98,31 +136,30 @@ export class SilenceTopic {
     return limit(`silence exceeded maximum size: ${bytes} bytes (limit: ${this.#maxBytes} bytes)`);
   }
 
-  async #commit(change: SilenceChange, existing: Silence | undefined): Promise<SetSilenceOutcome> {
-    if (!(await this.#append(changed(change)))) return LOG_UNAVAILABLE;
+  async #commit(change: SilenceChange, existing: Silence | undefined, hasLog: boolean): Promise<SetSilenceOutcome> {
+    await this.#store(changed(change), hasLog);
     const { silence, expired } = change;
     if (expired !== undefined) this.#options.onChanged('expire', expired);
     this.#options.onChanged(silence.id === existing?.id ? 'update' : 'create', silence);
     return { kind: 'set', id: silence.id };
   }
 
-  /** Expires a silence. Resolves once the change is in the log and applied locally. */
+  /** Expires a silence. It resolves as `set` does. */
   async expire(id: string): Promise<ExpireSilenceOutcome> {
-    if (!(await this.topic.readToEnd(id))) return 'log-unavailable';
+    const hasLog = await this.topic.readToEnd(id);
     const existing = this.table.get(id);
-    if (existing === undefined) return 'not-found';
+    if (existing === undefined) return hasLog ? 'not-found' : 'log-unavailable';
     const expired = expireSilence(existing, nextVersionMs(existing, this.#options.clock.now()));
     if (expired === undefined) return 'already-expired';
-    if (!(await this.#append([expired]))) return 'log-unavailable';
+    await this.#store([expired], hasLog);
     this.#options.onChanged('expire', expired);
     return 'expired';
   }
 
   /** Appends the imported silences that are newer than the known versions. Returns whether that succeeded. */
   import(silences: readonly Silence[]): Promise<boolean> {
-    return this.#append(
-      silences.filter((silence) => (this.table.get(silence.id)?.updatedAtMs ?? -1) < silence.updatedAtMs),
-    );
+    this.adopt(silences);
+    return this.share();
   }
 
   /** Deletes silences past their retention. Returns their number, or `undefined` if the log is unavailable. */
@@ -144,6 +181,11 @@ export class SilenceTopic {
     return size > this.#maxBytes ? this.#tooLarge(size) : undefined;
   }
 
+  async #store(silences: readonly Silence[], hasLog: boolean): Promise<void> {
+    this.adopt(silences);
+    await Promise.all([this.topic.withTimeout(this.#options.saved), this.#append(hasLog ? silences : [])]);
+  }
+
   #append(silences: readonly Silence[]): Promise<boolean> {
     return this.#write(
       silences.map((silence) => ({ key: this.topic.keys.encode(silence.id), ...encodeSilence(silence) })),
@@ -155,7 +197,7 @@ export class SilenceTopic {
     if (written.length === 0) return true;
     const { topic } = this;
     const done = await topic.withTimeout(async (signal) => {
-      // After a timeout the client has already received an error, so nothing may be written.
+      // After a timeout the records may be out of date.
       if (!(await topic.opened) || signal.aborted) return false;
       await topic.readBack(await topic.append(written), signal);
       return true;

@@ -34,6 +34,7 @@ export function optionsFromConfig(
     listen: [address],
     web: sharedWeb(config, address.port),
     receiverNameInMetrics: false,
+    storagePath: config.storage.path,
     snapshotDirectory: config.storage.path,
   };
 }

@@ -17,6 +17,8 @@ import { type AlertsOptions, type AlertsWeb, orThrow, webAddress } from './optio
 /** The sections of the Tandem configuration that the flags are combined with. */
 interface Sections {
   readonly alerts: AlertsSection;
+  readonly storage: { readonly path: string };
+  readonly dedup?: { readonly replica_label: string; readonly extra_replica_labels: readonly string[] };
   readonly stream: { readonly driver: string };
   readonly web?: { readonly allowed_origins?: readonly string[] | undefined };
 }
@@ -24,7 +26,7 @@ interface Sections {
 /** Resolves the flags of `tandem alerts`, and warns of those that mislead. @throws {TandemError} if one is invalid */
 export function optionsFromFlags(
   { values: flags, given }: AlertsCommandLine,
-  { alerts: section, stream, web }: Sections,
+  { alerts: section, storage, dedup, stream, web }: Sections,
   logger: Logger,
 ): AlertsOptions {
   if (flags['web.systemd-socket'])
@@ -34,15 +36,17 @@ export function optionsFromFlags(
     logger.warn({ features: features.unused.join(',') }, 'ignoring features that have no effect in Tandem');
   if (stream.driver === 'embedded') warnAboutRemotePeers(flags['cluster.peer'], logger);
   const listen = orThrow(listenAddresses(flags['web.listen-address']));
+  const replicaLabels = dedup === undefined ? ['__replica__'] : [dedup.replica_label, ...dedup.extra_replica_labels];
   return {
     // Without an explicit `--config.file`, this prefers the file that `tandem up` would read.
     file: (given.has('config.file') ? undefined : section.config_file) ?? flags['config.file'],
-    settings: orThrow(alertsSettings(flags, features, section)),
+    settings: { ...orThrow(alertsSettings(flags, features, section)), replicaLabels },
     peer: peerNaming(flags),
     listen,
     web: webSettings(flags, listen[0], section.cors_origin ?? corsPatternOf(web?.allowed_origins)),
     receiverNameInMetrics: features.receiverNameInMetrics,
     snapshotDirectory: flags['storage.path'],
+    storagePath: storage.path,
   };
 }
 

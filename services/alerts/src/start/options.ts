@@ -16,6 +16,8 @@ export interface AlertsOptions {
   readonly listen: readonly [ListenAddress, ...ListenAddress[]];
   readonly web: AlertsWeb;
   readonly receiverNameInMetrics: boolean;
+  /** Where the local copy is kept. */
+  readonly storagePath: string;
   /** Where an Alertmanager may have left snapshots to import. */
   readonly snapshotDirectory: string;
 }

@@ -15,6 +15,7 @@ import { DecisionTopic } from '../decisions/decision-topic.ts';
 import { notificationRoutes } from '../decisions/notification-routes.ts';
 import { NotificationMetrics } from '../dispatch/notification-metrics.ts';
 import type { AlertsObserver } from '../dispatch/observer.ts';
+import { type LocalCopy, openLocalCopy } from '../import/local-copy.ts';
 import { prepareSnapshotImport, type SnapshotImport } from '../import/snapshot-import.ts';
 import { CONFIGURATION_METRICS } from '../metrics/instance.ts';
 import { createAlerts } from '../service/alerts.ts';
@@ -59,7 +60,7 @@ export interface AlertsParts {
   readonly routes: readonly Route[];
   /** Replaces the tenant replica labels that are dropped from incoming alerts. */
   readonly dropBeside: (labels: readonly ConditionalLabelDrop[]) => void;
-  /** Passes once the alert state has been loaded from the log. */
+  /** Passes once the service notifies. */
   readonly readiness: ReadinessCheck;
 }
 
@@ -75,13 +76,22 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
     logger: logger.child({ component: 'import' }),
     metrics,
   });
+  const localCopy = await openLocalCopy({
+    directory: given.storagePath,
+    cluster: settings.cluster,
+    instance: instance.name,
+    retentionMs: settings.retentionMs,
+    isReadAtStart: config.stream.driver !== 'embedded',
+    nowMs: Date.now(),
+    logger: logger.child({ component: 'alerts' }),
+  });
   const notifications = new NotificationMetrics(metrics, options.receiverNameInMetrics);
   const configuration = createActiveConfig(options, notifications);
   const decisions = createDecisions(options);
   const service = createService(
     options,
     configuration,
-    defined({ observers: [decisions.log.observer, notifications], importInto }),
+    defined({ observers: [decisions.log.observer, notifications], importInto, localCopy }),
   );
   setBuildInfo(options);
   const { routePrefix, cors } = web;
@@ -104,7 +114,7 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
     reload: () => configuration.reload(service),
     secretFiles: () => configuration.secretFiles(),
     dropBeside: (labels) => service.dropBeside(labels),
-    readiness: () => (service.backend.isLoaded() ? undefined : 'the log is being read'),
+    readiness: () => (service.backend.isReady() ? undefined : 'the log is being read'),
   };
 }
 
@@ -158,7 +168,11 @@ function createDecisions({ log, topicPrefix, settings, instance, logger, metrics
 function createService(
   options: AlertsPartsOptions,
   configuration: ActiveAlertsConfig,
-  hooks: { readonly observers: readonly AlertsObserver[]; readonly importInto?: SnapshotImport },
+  hooks: {
+    readonly observers: readonly AlertsObserver[];
+    readonly importInto?: SnapshotImport;
+    readonly localCopy: LocalCopy;
+  },
 ): AlertsService {
   const { log, topicPrefix, settings, instance, logger, metrics } = options;
   const name = (id: (typeof ALERTS_TOPICS)[number]): string => topicName(topicPrefix, id);

@@ -2,8 +2,10 @@ import {
   type Alert,
   AlertTable,
   awaitsCopies,
+  type FlushedAlert,
   type Group,
   GroupOpenings,
+  type GroupRef,
   type GroupTable,
   type Inhibitor,
   isLateCopy,
@@ -20,6 +22,8 @@ import { Outbox } from './outbox.ts';
 export interface Grouping {
   readonly groups: GroupTable;
   readonly inhibitor: Inhibitor;
+  /** Checks whether a receiver of the group was last told that the alert fires. */
+  readonly showsFiring?: (group: GroupRef, alert: Alert) => boolean;
 }
 
 /** A group needs a timer because it `opened`, or its timer is `stale` because its ticks moved or it ended. */
@@ -60,6 +64,8 @@ export class AlertsState {
    */
   readonly #incompleteAlerts = new Map<string, number>();
   readonly #incompleteGroups = new Map<string, number>();
+  /** The peer that took the latest post of an alert, by fingerprint, unless this instance got that post too. */
+  readonly #via = new Map<string, string>();
   #grouping: Grouping | undefined;
 
   constructor(instance: string, silences: SilenceTable, perAlertnameLimit: number, onLateCopy?: () => void) {
@@ -84,6 +90,11 @@ export class AlertsState {
     for (const { id } of before?.values() ?? []) if (grouping.groups.get(id) === undefined) this.groupEnded(id);
   }
 
+  /** Returns the peer on which this instance depends to hear of an alert, if any. */
+  via(fingerprint: string): string | undefined {
+    return this.#via.get(fingerprint);
+  }
+
   /** Accepts an alert that was posted to this instance. */
   receive(fingerprint: string, alert: Alert, nowMs: number): readonly TimerChange[] {
     const before = this.alerts.get(fingerprint);
@@ -92,6 +103,7 @@ export class AlertsState {
       return [];
     }
     this.limit.add(fingerprint, alert);
+    this.#via.delete(fingerprint);
     const merged = this.alerts.received(fingerprint, alert, nowMs);
     if (merged === undefined) return [];
     this.outbox.received(fingerprint);
@@ -116,11 +128,33 @@ export class AlertsState {
     }
   }
 
+  /** Applies a record that later ones may overrule. It reaches the groups only with the next `setGrouping`. */
+  replay(record: Exclude<DecodedAlertRecord, { kind: 'unreadable' }>, appendedAtMs: number): void {
+    const grouping = this.#grouping;
+    this.#grouping = undefined;
+    this.apply(record, appendedAtMs);
+    this.#grouping = grouping;
+  }
+
   /** Notes that a local group has ended, and queues its tombstone if the log has its opening. */
   groupEnded(id: string): void {
     this.#unloggedGroups.delete(id);
     if (this.openings.ended(id)) this.outbox.groupEnded(id);
     else this.outbox.cancelOpening(id);
+  }
+
+  /**
+   * Keeps alerts in a group whose receiver has just been told that they fire. While the attempts went on, a peer may
+   * have seen them end untold, and ended the group.
+   */
+  keepTold(id: string, told: readonly FlushedAlert[], nowMs: number): void {
+    const groups = this.#grouping?.groups;
+    for (const alert of told) {
+      const { fingerprint, resolved } = alert;
+      if (groups === undefined || resolved || groups.get(id)?.alerts.has(fingerprint) === true) continue;
+      const opened = groups.restore(this.alerts.get(fingerprint) ?? alert, fingerprint, (group) => group.id === id);
+      for (const group of opened) this.#alignTicks(group, nowMs);
+    }
   }
 
   /** Queues the missing records that no other instance has written in time. */
@@ -162,6 +196,7 @@ export class AlertsState {
       this.#incompleteAlerts.set(fingerprint, appendedAtMs);
     else this.#incompleteAlerts.delete(fingerprint);
     if (!isLate) this.limit.add(fingerprint, record);
+    if (receivedBy !== this.#instance && alert.endsAtMs !== before?.endsAtMs) this.#via.set(fingerprint, receivedBy);
     return this.#put(fingerprint, before, alert, appendedAtMs);
   }
 
@@ -173,6 +208,7 @@ export class AlertsState {
       this.#grouping?.groups.forget(fingerprint);
       this.#silences.forgetAlert(fingerprint);
       this.limit.delete(fingerprint, alert);
+      this.#via.delete(fingerprint);
       this.#incompleteAlerts.delete(fingerprint);
     } else {
       this.#incompleteAlerts.set(fingerprint, appendedAtMs);
@@ -222,11 +258,19 @@ export class AlertsState {
     grouping.inhibitor.put(fingerprint, alert);
     // Another copy of a resolution must not bring the alert back to a group that has reported it.
     const wasResolved = before !== undefined && isResolved(before, atMs) && alert.startsAtMs <= before.endsAtMs;
-    if (wasResolved && isResolved(alert, atMs)) return [];
+    if (wasResolved && isResolved(alert, atMs)) {
+      // A sender's first word on an alert that had only expired ends any doubt about it.
+      if (!isResolved(before, before.updatedAtMs)) grouping.groups.refresh(alert, fingerprint);
+      return [];
+    }
     const opened = grouping.groups.put(alert, atMs, fingerprint);
     if (!isResolved(alert, atMs)) return this.#opened(opened, atMs);
     // An alert that has resolved by the time it is read still belongs to any of its groups that is open in the log.
-    const restored = grouping.groups.restore(alert, fingerprint, ({ id }) => this.openings.get(id) !== undefined);
+    // After a start without the log, only the notification log shows which those are.
+    const isAwaited = (group: GroupRef): boolean =>
+      this.openings.get(group.id) !== undefined ||
+      (before === undefined && grouping.showsFiring?.(group, alert) === true);
+    const restored = grouping.groups.restore(alert, fingerprint, isAwaited);
     return this.#opened(restored, atMs);
   }
 

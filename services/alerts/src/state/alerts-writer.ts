@@ -11,6 +11,8 @@ interface AlertsWriterOptions extends RetryOptions {
   readonly state: Pick<AlertsState, 'outbox' | 'alerts'>;
   readonly codec: AlertCodec;
   readonly topic: FollowedTopic;
+  /** Appends what has to be in the log first. Returns false if the alerts are to wait. */
+  readonly prepare: () => Promise<boolean>;
 }
 
 /** Maximum number of records per append. */
@@ -71,8 +73,8 @@ export class AlertsWriter {
 
   /** On failure, puts the records back in the outbox and returns `undefined`. Never rejects. */
   async #append(): Promise<readonly Position[] | undefined> {
-    const { state, codec, clock, topic } = this.#options;
-    if (!(await topic.opened)) return undefined;
+    const { state, codec, clock, topic, prepare } = this.#options;
+    if (!(await topic.opened) || !(await prepare())) return undefined;
     const outgoing = state.outbox.take();
     const records = [...encodeChanges(outgoing, codec, state.alerts, clock.now())];
     const positions: Position[] = [];

@@ -51,7 +51,7 @@ function standaloneRoutes(
   at: (path: string, name: string, handler: Handler) => Route,
 ): readonly Route[] {
   const ready: Handler = async () => {
-    const reason = (await readiness?.()) ?? (backend.isLoaded() ? undefined : 'the log is being read');
+    const reason = (await readiness?.()) ?? (backend.isReady() ? undefined : 'the log is being read');
     return reason === undefined ? healthy() : plainError(503, `Not ready: ${reason}`);
   };
   return [

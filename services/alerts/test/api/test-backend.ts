@@ -179,12 +179,16 @@ export class TestBackend implements ApiBackend {
     return this.peers;
   }
 
-  isLoaded(): boolean {
+  silenceWarning(): undefined {
+    return undefined;
+  }
+
+  isReady(): boolean {
     return this.status !== 'settling';
   }
 
-  waitUntilLoaded(): Promise<boolean> {
-    return Promise.resolve(this.isLoaded());
+  waitUntilReady(): Promise<boolean> {
+    return Promise.resolve(this.isReady());
   }
 
   clusterStatus(): 'ready' | 'settling' | 'disabled' {

@@ -7,6 +7,7 @@ import { sleep } from '@tandem/runtime/time';
 import { notifyTarget } from '../../src/dispatch/notify.ts';
 import type { TargetFlush } from '../../src/dispatch/observer.ts';
 import { DecisionLog } from '../../src/index.ts';
+import { SendSlots } from '../../src/dispatch/send-slots.ts';
 import type { NotificationLog } from '../../src/nflog/notification-log.ts';
 import { VirtualTime } from '../virtual-time.ts';
 import {
@@ -68,7 +69,10 @@ describe('the decision for a flush', () => {
         return Promise.resolve(true);
       },
       record: () => Promise.resolve(),
-      release: () => Promise.resolve(),
+      release: () => {
+        known = { entry: known.entry };
+        return Promise.resolve();
+      },
       changed: (_key, signal) => sleep(10_000_000, signal, time.clock()).then(() => undefined),
     };
     const stopping = new AbortController();
@@ -81,6 +85,8 @@ describe('the decision for a flush', () => {
       owner: 'b',
       newClaimId: () => 'claim-b',
       random: () => 0.5,
+      isSilenced: () => false,
+      slots: new SendSlots(),
       routeLabels: () => new Map(),
       read: () => nothingSuppressed(alerts),
       observer: decisions.observer,

@@ -144,6 +144,7 @@ export class Instance {
       state: new AlertsState(this.name, this.silences, 0),
       writer: { flush: () => Promise.resolve(true) },
       silences: this.silences,
+      hearing: { mayHaveMissed: () => false },
       position: options.position,
       peerTimeoutMs: rest.peerTimeoutMs ?? 5000,
       log,

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Claim, NotificationReason, SendOutcome } from '@tandem/alertmanager';
 
 import { T0 } from '../decisions/fixtures.ts';
-import { alertsOf, DEADLINE_MS, flushed, HOUR, OLD_MESSAGE, type Stage, told } from './staged-flush.ts';
+import { alertsOf, flushed, HOUR, OLD_MESSAGE, type Stage, told } from './staged-flush.ts';
 
 const ABANDONED: Claim = { owner: 'peer', id: 'peer-1', untilMs: T0 - 1000 };
 const REFUSED: SendOutcome = { outcome: 'failed', reason: 'clientError', message: '400' };
@@ -101,9 +101,9 @@ describe('a flush', () => {
   it.each<[string, Stage, Claim | undefined]>([
     ['releases its claim', { alerts: 'A' }, undefined],
     [
-      'keeps a claim that replaced an abandoned one',
+      'lets a claim that replaced an abandoned one expire at once',
       { alerts: 'a', claim: ABANDONED, waitMs: 5000 },
-      { owner: 'own', id: 'own-1', untilMs: DEADLINE_MS + 1000 },
+      { owner: 'own', id: 'own-1', untilMs: T0 + 5000 },
     ],
   ])('that fails records nothing, and %s', async (_name, stage, claim) => {
     expect((await flushed({ ...stage, answer: REFUSED })).after).toEqual({ claim });

@@ -14,12 +14,13 @@ import { sleep, whenAborted } from '@tandem/runtime/time';
 
 import { notifyTarget } from '../../src/dispatch/notify.ts';
 import type { FlushDetails, TargetOutcome } from '../../src/dispatch/observer.ts';
+import { SendSlots } from '../../src/dispatch/send-slots.ts';
 import type { NotificationLog } from '../../src/nflog/notification-log.ts';
 import { alertOf, flushOf, groupWith, nothingSuppressed, T0 } from '../decisions/fixtures.ts';
 import { VirtualTime } from '../virtual-time.ts';
 
 export const HOUR = 3_600_000;
-export const DEADLINE_MS = T0 + 60_000;
+const DEADLINE_MS = T0 + 60_000;
 export const OLD_MESSAGE = new Map([['threadTs', 'old']]);
 const FLUSH = flushOf(groupWith([alertOf({ alertname: 'Down' })]).group, { waitMs: 0, deadlineMs: DEADLINE_MS });
 
@@ -103,6 +104,8 @@ export async function flushed(stage: Stage): Promise<Flushed> {
     newClaimId: () => 'own-1',
     random: () => 0.5,
     read: () => nothingSuppressed(alertsOf(stage.alerts)),
+    isSilenced: () => false,
+    slots: new SendSlots(),
     routeLabels: () => new Map(),
     observer: {
       attempt: () => undefined,

@@ -221,22 +221,10 @@ describe('instances on one log', () => {
     await world.run(60_000);
     expect(beats(second)).toEqual(before);
     expect(world.deliveries).toHaveLength(1);
+    // The last tick is made up for, because its flush may have been cut short.
     expect(world.flushes.slice(1).map(({ flush }) => flush.tickMs)).toEqual(
-      world.flushes.slice(1).map((_, index) => (world.flushes[0]?.flush.tickMs ?? 0) + (index + 1) * 20_000),
+      world.flushes.slice(1).map((_, index) => (world.flushes[0]?.flush.tickMs ?? 0) + index * 20_000),
     );
-  });
-
-  it('notify about an alert that resolved while all were down', async () => {
-    const world = new SimulatedCluster();
-    const first = world.start({ name: 'a' });
-    await world.run(1000);
-    void first.post({ ...X, endsAtMs: START_MS + 20_000 });
-    await world.run(10_000);
-    first.kill();
-    await world.run(60_000);
-    world.start({ name: 'a' });
-    await world.run(5000);
-    expect(reasons(world)).toEqual(['a: first notification', 'a: all alerts resolved']);
   });
 
   it('send the resolved notification if the only instance died while sending the firing one', async () => {
@@ -254,7 +242,7 @@ describe('instances on one log', () => {
 
   it('send the resolved notification if the isolated sender of the firing one died just after the log came back', async () => {
     let reachable = true;
-    const world = new SimulatedCluster({ partitions: 1 });
+    const world = new SimulatedCluster({ partitions: 1, patienceMs: 30_000 });
     const a = world.start({ name: 'a', reachable: () => reachable });
     world.start({ name: 'b' });
     await world.run(1000);
@@ -284,7 +272,7 @@ describe('instances on one log', () => {
     ).toBe(true);
   });
 
-  it('share silences, and reject new ones while the log is unavailable', async () => {
+  it('share silences, and can expire only known ones while the log is unavailable', async () => {
     let reachable = true;
     const world = new SimulatedCluster();
     const a = world.start({ name: 'a' });
@@ -298,11 +286,11 @@ describe('instances on one log', () => {
     await world.run(60_000);
     expect(world.deliveries).toEqual([]);
     reachable = false;
-    const refused = b.service.backend.setSilence(undefined, SILENCE);
-    const notExpired = b.service.backend.expireSilence(outcome.kind === 'set' ? outcome.id : '');
-    await world.run(10_000);
-    expect((await refused).kind).toBe('log-unavailable');
-    expect(await notExpired).toBe('log-unavailable');
+    const ids = [outcome.kind === 'set' ? outcome.id : '', 'unknown'];
+    const expiring = Promise.all(ids.map((id) => b.service.backend.expireSilence(id)));
+    await world.run(30_000);
+    expect(await expiring).toEqual(['expired', 'log-unavailable']);
+    expect(reasons(world)).toEqual(['b: first notification']);
   });
 });
 

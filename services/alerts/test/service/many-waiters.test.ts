@@ -53,7 +53,7 @@ describe('Node suspects no listener leak', () => {
   it('when many requests wait for the log', async () => {
     const world = new SimulatedCluster();
     const { backend } = world.start({ name: 'a' }).service;
-    const waits = Array.from({ length: MANY }, () => backend.waitUntilLoaded());
+    const waits = Array.from({ length: MANY }, () => backend.waitUntilReady());
     await world.run(1000);
     expect(await Promise.all(waits)).not.toContain(false);
     expect(warnings).toEqual([]);

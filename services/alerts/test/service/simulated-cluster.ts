@@ -6,6 +6,7 @@ import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { type Clock, sleep } from '@tandem/runtime/time';
 
 import type { TargetFlush, TargetOutcome } from '../../src/dispatch/observer.ts';
+import type { LocalCopy } from '../../src/import/local-copy.ts';
 import { type AlertsConfig, type AlertsService, type AlertsSettings, createAlerts } from '../../src/index.ts';
 import type { AlertsLog } from '../../src/service/options.ts';
 import { VirtualTime } from '../virtual-time.ts';
@@ -36,6 +37,7 @@ export interface WorldOptions {
   readonly settings?: Partial<AlertsSettings>;
   readonly partitions?: number;
   readonly heartbeatMs?: number;
+  readonly patienceMs?: number;
   /** The number of webhooks in each receiver. */
   readonly integrations?: number;
 }
@@ -45,6 +47,7 @@ export interface ProcessOptions {
   readonly reachable?: () => boolean;
   readonly latencyMs?: number;
   readonly skewMs?: number;
+  readonly disk?: LocalCopy;
   readonly settings?: Partial<AlertsSettings>;
 }
 
@@ -126,7 +129,7 @@ export class Process {
   constructor(
     world: SimulatedCluster,
     options: ProcessOptions,
-    { config, receiver, settings, heartbeatMs, integrations = 1 }: WorldOptions,
+    { config, receiver, settings, heartbeatMs, patienceMs, integrations = 1 }: WorldOptions,
   ) {
     this.#world = world;
     this.#options = options;
@@ -140,6 +143,8 @@ export class Process {
       settings: { ...SETTINGS, ...settings, ...options.settings },
       instance: { name: options.name, address: `${options.name}:9094`, version: 'test' },
       heartbeatMs,
+      patienceMs,
+      localCopy: options.disk,
       observers: [
         {
           attempt: () => undefined,

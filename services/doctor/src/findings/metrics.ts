@@ -15,6 +15,9 @@ const MAX_BEHIND_SECONDS = 300;
 const CHECK_LATE_SENDERS =
   'Find out why the senders are silent or late. To wait longer for them, raise dedup.watermark_patience, dedup.watermark_delay or rollup.alerting.max_delay. This also appears if a rule reads series whose exporter sets old timestamps.';
 
+const CHECK_RECEIVER =
+  'The notification log shows the receiver and its answer. To try it, run "tandem check alerts FILE --send --receiver NAME".';
+
 interface Row extends Omit<Finding, 'problem'> {
   readonly metrics: readonly MetricName[];
   /** Selects the series that show the problem. */
@@ -365,12 +368,40 @@ const ROWS: readonly Row[] = [
     link: '#/rules',
   },
   {
+    metrics: ['tandem_alerts_failing_notifications'],
+    when: ({ value }) => value > 0,
+    health: 'failing',
+    problem: (list) => `Notifications to ${list('receiver')} by ${list('integration')} fail (${list('reason')}).`,
+    remedy: CHECK_RECEIVER,
+    link: '#/notifications',
+  },
+  {
     metrics: ['alertmanager_notifications_failed_total'],
+    // What a reload or a shutdown has cancelled is sent afterwards.
+    when: (series, { instances }) =>
+      grew(series) &&
+      series.labels['reason'] !== 'contextCanceled' &&
+      seriesOf(instances, 'tandem_alerts_failing_notifications').length === 0,
+    health: 'failing',
+    problem: (list) => `Notifications by ${list('integration')} have failed.`,
+    remedy: CHECK_RECEIVER,
+    link: '#/notifications',
+  },
+  {
+    metrics: ['tandem_alerts_replica_label_alerts_total'],
     when: grew,
     health: 'warning',
-    problem: (list) => `Notifications by ${list('integration')} have failed.`,
-    remedy: 'The notification log shows the receiver and its answer.',
-    link: '#/notifications',
+    problem: (list) => `Alerts keep the replica label ${list('label')}, so a pair pages twice.`,
+    remedy: 'Add that label to alerts.drop_labels, and restart "tandem alerts".',
+    link: '#/alerts',
+  },
+  {
+    metrics: ['tandem_alerts_local_copy_errors_total'],
+    when: (series, { config }) => grew(series) && config.stream.driver === 'kafka',
+    health: 'warning',
+    problem: () => 'The silences cannot be copied to the disk, so a start without Kafka would ignore them.',
+    remedy: 'Give the alerts service a storage.path to which it can write. Its log has the error.',
+    link: '#/system',
   },
   {
     metrics: ['tandem_stream_compact_held_back'],

@@ -68,7 +68,7 @@ export async function composeAlertsProcess(
         ...defined({ security: entrance }),
       },
       reported: { config: () => config },
-      gate: { topics: alertsTopicSettings(config) },
+      gate: { topics: alertsTopicSettings(config), awaitsTopics: true },
       failOpen: [...dependencies, service],
       drainDeadlineMs: STOP_MS,
       reloadables: [{ files, reload }],

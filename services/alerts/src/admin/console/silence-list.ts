@@ -59,7 +59,16 @@ function concerns({ matchers }: SilenceView, wanted: Matcher): boolean {
   );
 }
 
-export function silenceOf({ id, status, matchers, startsAt, endsAt, createdBy, comment }: SilenceView): Silence {
+export function silenceOf({
+  id,
+  status,
+  matchers,
+  startsAt,
+  endsAt,
+  createdBy,
+  comment,
+  warning,
+}: SilenceView): Silence {
   return {
     id,
     state: status.state === 'active' || status.state === 'pending' ? status.state : 'expired',
@@ -68,5 +77,6 @@ export function silenceOf({ id, status, matchers, startsAt, endsAt, createdBy, c
     endsAtMs: Date.parse(endsAt),
     createdBy,
     comment,
+    warning,
   };
 }

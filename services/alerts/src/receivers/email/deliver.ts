@@ -68,7 +68,7 @@ async function transmit(mail: Mail, attempt: EmailAttempt): Promise<SMTPConnecti
   const target = targetOf(attempt);
   const session = new SmtpSession(target, attempt.signal);
   try {
-    const mechanisms = await session.open();
+    const mechanisms = await session.open(attempt.context.connectTimeoutMs);
     if (attempt.config.auth_username !== '' && mechanisms.length > 0) {
       await session.logIn(chooseLogin(mechanisms, target, attempt));
     }

@@ -26,7 +26,7 @@ export interface Login {
 }
 
 /**
- * Only the signal ends a wait. Giving up early would never reach a server that is slow to greet, and could deliver a
+ * Once connected, only the signal ends a wait. Giving up early would never reach a server that is slow to greet, and could deliver a
  * mail twice. Nodemailer subtracts wall-clock times from this, so it stays well below the largest delay of a timer.
  */
 const NEVER_MS = 2 ** 30;
@@ -66,9 +66,12 @@ export class SmtpSession {
   }
 
   /** Connects, and returns the login mechanisms that the server offers, in its order. */
-  async open(): Promise<readonly string[]> {
+  async open(connectTimeoutMs = NEVER_MS): Promise<readonly string[]> {
     this.#signal.throwIfAborted();
-    await once(this.#socket.connect(this.#target.port, this.#target.host), 'connect', { signal: this.#signal });
+    const giveUp = (): void => void this.#socket.destroy(new Error(`no connection within ${connectTimeoutMs} ms`));
+    const timer = setTimeout(giveUp, connectTimeoutMs);
+    this.#socket.connect(this.#target.port, this.#target.host);
+    await once(this.#socket, 'connect', { signal: this.#signal }).finally(() => clearTimeout(timer));
     await this.#step((done) => this.#connection.connect(done));
     const offer = /^250[ -]AUTH[ =](.+)$/imu.exec(String(this.#connection.lastServerResponse));
     return offer?.[1]?.trim().toUpperCase().split(/\s+/u) ?? [];

@@ -12,6 +12,7 @@ export function SilenceDetail({ id }: { readonly id: string }): JSX.Element {
       {(silence) => (
         <div class="silence-page">
           <Card title={`Silence ${id.slice(0, 8)}`} aside={<SilenceButtons silence={silence} />}>
+            {silence.warning !== undefined && <p class="notice warning">{silence.warning}</p>}
             <Countdown silence={silence} />
             <Matchers silence={silence} />
             <p class="annotation">

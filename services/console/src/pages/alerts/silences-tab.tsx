@@ -83,6 +83,7 @@ function SilenceRow({ silence }: { readonly silence: SilenceList['silences'][num
         </p>
       </div>
       <a href={linkTo(['silences', id])}>
+        {silence.warning !== undefined && <Badge health="warning">not confirmed by the log</Badge>}
         {isUnused && <Badge health="warning">matches nothing</Badge>}
         {!isUnused && (covers === null ? 'Details' : plural(covers, 'alert'))}
       </a>

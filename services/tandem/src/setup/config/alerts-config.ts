@@ -5,7 +5,7 @@ import type { TandemConfig } from './schema.ts';
 
 /** The sections of the Tandem configuration that `tandem alerts` uses. `web` and `ingest` give users their roles. */
 export type AlertsTandemConfig = Pick<TandemConfig, 'storage' | 'stream' | 'alerts'> &
-  Partial<Pick<TandemConfig, 'web' | 'ingest' | 'reload'>>;
+  Partial<Pick<TandemConfig, 'web' | 'ingest' | 'dedup' | 'reload'>>;
 
 export interface AlertsTandemSources {
   /** The `--tandem.…` flags, without the prefix. */

@@ -14,6 +14,8 @@ export interface StreamGateOptions {
   readonly clustersTopic?: string;
   /** Set for the embedded log, whose topics are created on startup. */
   readonly createTopics: boolean;
+  /** Set for a process that works without the log. It takes missing topics for an outage. */
+  readonly awaitsTopics?: boolean;
   readonly logger: Logger;
 }
 
@@ -77,7 +79,9 @@ async function checkLog(options: StreamGateOptions, signal: AbortSignal): Promis
   const differences: TopicDifference[] = [];
   const mismatches = await log.checkTopics(topics, (difference) => differences.push(difference));
   if (mismatches.length > 0) {
-    throw new TandemError('TANDEM_LOG_MISCONFIGURED', `cannot use the topics: ${describeMismatches(mismatches)}`);
+    const message = `cannot use the topics: ${describeMismatches(mismatches)}`;
+    const isAwaited = options.awaitsTopics === true && mismatches.every(({ actual }) => actual === 'missing');
+    throw isAwaited ? new LogError('unavailable', message) : new TandemError('TANDEM_LOG_MISCONFIGURED', message);
   }
   for (const { problem, remedy } of describeDifferences(differences, createTopics ? 'embedded' : 'kafka'))
     options.logger.warn({ remedy }, problem);

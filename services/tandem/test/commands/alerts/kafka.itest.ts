@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import {
   acquireKafka,
   type AlertsPeer,
+  createTopics,
   kafka,
   type Kafka,
   launchAlerts,
@@ -67,17 +68,20 @@ describeWithKafka('two instances with separate directories on Kafka', () => {
     await until(async () => (await known()).join() === 'b', { what: 'b alone' });
   });
 
-  test('an instance exits at startup if topics are missing, and explains how to create them', async () => {
+  test('an instance pages while its topics are missing, says how to create them, and then uses them', async () => {
     const dir = folders[0]?.path ?? '.';
     const file = path.join(dir, 'missing.yaml');
-    writeFileSync(path.join(dir, 'missing.yml'), quickConfig(sink.url));
-    writeFileSync(
-      file,
-      `stream: { driver: kafka, kafka: { brokers: ['${broker.brokers.join("', '")}'], topic_prefix: none. } }\n`,
-    );
-    const flags = [`--tandem.config-file=${file}`, '--config.file=missing.yml', '--web.listen-address=127.0.0.1:0'];
-    const { exit, output } = await runTandem(['alerts', ...flags], { cwd: dir });
-    expect(output).toMatch(/missing: run \\?"tandem topics create\\?"/u);
-    expect(exit.code).toBe(1);
+    const kafkaKeys = { brokers: broker.brokers, topic_prefix: uniquePrefix('late') };
+    const config = JSON.stringify({ stream: { driver: 'kafka', partitions: 1, kafka: kafkaKeys } });
+    writeFileSync(file, config);
+    const flags = [`--tandem.config-file=${file}`, '--cluster.settle-timeout=1h'];
+    const early = await launchAlerts({ name: 'early', config: quickConfig(sink.url), dir, flags });
+    peers.push(early);
+    await early.process.waitForLine(/missing: run \\?"tandem topics create\\?"/u);
+    await post(early, { alertname: 'Early' });
+    await until(() => sink.count('Early') > 0, { what: 'the notification' });
+    await createTopics(config);
+    await until(async () => (await clusterOf(early)).status === 'ready', { what: 'the log to be read' });
+    await early.process.waitForLine(/msg=started component=process/u);
   });
 });

@@ -24,7 +24,7 @@ afterAll(async () => {
   await folder.remove();
 });
 
-test('tandem alerts started during a Kafka outage sends notifications, but is unready and rejects queries', async () => {
+test('tandem alerts started during a Kafka outage notifies, is ready, and keeps a silence through a crash', async () => {
   const file = path.join(folder.path, 'tandem.yaml');
   writeFileSync(file, stream);
   const flags = [`--tandem.config-file=${file}`, '--cluster.settle-timeout=1s'];
@@ -40,7 +40,18 @@ test('tandem alerts started during a Kafka outage sends notifications, but is un
     '/api/v1/console/views/silences',
   ];
   const statuses = await Promise.all(paths.map(async (one) => (await fetch(peer.url + one)).status));
-  expect(statuses).toEqual(paths.map(() => 503));
+  expect(statuses).toEqual(paths.map(() => 200));
+  const matchers = [{ name: 'alertname', value: 'Known', isRegex: false }];
+  const times = { startsAt: new Date(), endsAt: new Date(Date.now() + 3_600_000) };
+  const answer = await fetch(`${peer.url}/api/v2/silences`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ ...times, matchers, createdBy: 'me', comment: 'made meanwhile' }),
+  });
+  expect(await answer.json()).toMatchObject({ warning: expect.stringContaining('other instances may not know') });
+  await peer.process.kill();
+  await peer.process.start();
+  expect(await (await fetch(`${peer.url}/api/v2/silences`)).json()).toMatchObject([{ comment: 'made meanwhile' }]);
 });
 
 test('tandem up started during a Kafka outage still accepts alerts', async () => {

@@ -71,6 +71,27 @@ describeWithAlertmanager('migrating from Alertmanager 0.35', () => {
     await until(counted, { what: 'the new one to be counted' });
   });
 
+  it('goes back to Alertmanager with the silences and notifications that came since', async () => {
+    await post(peer?.url ?? '', '/api/v2/silences', {
+      matchers: [{ name: 'alertname', value: 'Late.*', isRegex: true }],
+      startsAt: new Date().toISOString(),
+      endsAt: FOREVER,
+      createdBy: 'me',
+      comment: 'made in Tandem',
+    });
+    await peer?.process.stop();
+    const upstream = await launchAlertmanager({ version: '0.35', config: quickConfig(sink.url), dir: folder.path });
+    try {
+      const names = ['Told', 'New', 'Silenced', 'Later', 'Newest'];
+      await post(upstream.url, '/api/v2/alerts', alerts(...names));
+      await until(() => sink.count('Newest') === 1, { what: 'the newest one' });
+      await untilFlushed([upstream], 1);
+      expect(names.map((name) => sink.count(name))).toEqual([1, 1, 0, 0, 1]);
+    } finally {
+      await upstream.stop();
+    }
+  });
+
   test('needs no change of flags', async () => {
     const command = await acquireBinary({ binary: 'alertmanager-0.35' });
     const flagsIn = (help: string): string[] => help.replaceAll('[no-]', '').match(/(?<=^ +)--[\w.-]+\w/gmu) ?? [];

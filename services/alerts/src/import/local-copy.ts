@@ -1,0 +1,91 @@
+import { mkdir, readdir, rm, stat } from 'node:fs/promises';
+import path from 'node:path';
+
+import type { NotificationEntry, Silence } from '@tandem/alertmanager';
+import { entrySnapshotRecord, silenceSnapshotRecord } from '@tandem/alertmanager/snapshot';
+import { describeError } from '@tandem/runtime/errors';
+import type { Logger } from '@tandem/runtime/telemetry';
+
+import { replaceFile } from './replace-file.ts';
+import { COPIES, isMissing, SnapshotDirectory, type SnapshotFile, type Snapshots } from './snapshot-directory.ts';
+
+/** An instance's copy of the silences and the notification log, from which it can start without the log. */
+export interface LocalCopy {
+  /** Beside the embedded log, which is on the same disk, the copy serves only the way back to Alertmanager. */
+  readonly isReadAtStart: boolean;
+  /** What was on the disk at the start. It is handed over once. */
+  takeStored(): readonly Snapshots[];
+  /** Calls of the same method must not overlap. @throws {Error} if the disk fails */
+  saveSilences(silences: Iterable<Silence>): Promise<void>;
+  saveEntries(entries: Iterable<NotificationEntry>): Promise<void>;
+}
+
+interface LocalCopyOptions extends Pick<LocalCopy, 'isReadAtStart'> {
+  /** `--storage.path` */
+  readonly directory: string;
+  readonly cluster: string;
+  readonly instance: string;
+  /** `--data.retention`, ms. */
+  readonly retentionMs: number;
+  readonly nowMs: number;
+  readonly logger: Pick<Logger, 'warn'>;
+}
+
+/**
+ * Opens the copy in `alerts/<instance>@<cluster>`, which has Alertmanager's format. Instances may share a directory,
+ * and their names may change, so each writes its own copy and reads all of its cluster. It also reads what an
+ * Alertmanager has left, which cannot be imported without the log. Never rejects.
+ */
+export async function openLocalCopy(options: LocalCopyOptions): Promise<LocalCopy> {
+  const { directory, cluster, instance, retentionMs, isReadAtStart, logger } = options;
+  const passOver = (error: unknown): undefined => {
+    if (!isMissing(error)) logger.warn({ error: describeError(error) }, 'cannot read a local copy, relying on the log');
+  };
+  const copies = path.join(directory, COPIES);
+  const suffix = `@${encodeURIComponent(cluster)}`;
+  const names = ((await readdir(copies).catch(passOver)) ?? []).filter((name) => name.endsWith(suffix));
+  const recent = await Promise.all(names.map((name) => keepIfRecent(path.join(copies, name), options).catch(passOver)));
+  const folders = isReadAtStart ? [directory, ...recent.filter((folder) => folder !== undefined)] : [];
+  const stored = await Promise.all(folders.map((folder) => new SnapshotDirectory(folder).read().catch(passOver)));
+  const own = path.join(copies, encodeURIComponent(instance) + suffix);
+  return {
+    isReadAtStart,
+    takeStored: () => stored.splice(0).filter((snapshots) => snapshots !== undefined),
+    saveSilences: writerOf(own, 'silences', options, (silence) => silenceSnapshotRecord(silence, retentionMs)),
+    saveEntries: writerOf(own, 'nflog', options, entrySnapshotRecord),
+  };
+}
+
+/** A copy that is older than the retention could revive a silence whose expiry the log has forgotten. */
+async function keepIfRecent(
+  folder: string,
+  { nowMs, retentionMs, logger }: LocalCopyOptions,
+): Promise<string | undefined> {
+  if (nowMs - (await stat(folder)).mtimeMs < retentionMs) return folder;
+  logger.warn({ folder }, 'removing a local copy that is older than the retention');
+  await rm(folder, { recursive: true, force: true });
+  return undefined;
+}
+
+function writerOf<Item extends object>(
+  folder: string,
+  name: SnapshotFile,
+  { directory }: LocalCopyOptions,
+  encode: (item: Item) => Uint8Array,
+): (items: Iterable<Item>) => Promise<void> {
+  const file = path.join(folder, name);
+  const encoded = new WeakMap<Item, Uint8Array>();
+  const recordOf = (item: Item): Uint8Array => {
+    const record = encoded.get(item) ?? encode(item);
+    encoded.set(item, record);
+    return record;
+  };
+  let isLinked = false;
+  return async (items) => {
+    const contents = Buffer.concat(Array.from(items, recordOf));
+    await mkdir(folder, { recursive: true });
+    await replaceFile(file, contents);
+    // Another instance may be making the link too, and some file systems have none. The copy works without it.
+    isLinked ||= await new SnapshotDirectory(directory).link(name, file).catch(() => false);
+  };
+}

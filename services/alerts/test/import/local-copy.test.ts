@@ -1,0 +1,83 @@
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { memoryDir, ROOT, type TempDir } from '@tandem/testing';
+
+import { type LocalCopy, openLocalCopy } from '../../src/import/local-copy.ts';
+import { SnapshotDirectory, type Snapshots } from '../../src/import/snapshot-directory.ts';
+
+const RETENTION_MS = 3_600_000;
+let folder: TempDir;
+let warnings: string[];
+
+beforeEach(() => {
+  folder = memoryDir('local-copy');
+  warnings = [];
+});
+afterEach(() => folder.remove());
+
+function open(options: Partial<Parameters<typeof openLocalCopy>[0]> = {}): Promise<LocalCopy> {
+  const logger = { warn: (_fields: object, message: string): void => void warnings.push(message) };
+  const times = { retentionMs: RETENTION_MS, nowMs: Date.now() };
+  return openLocalCopy({
+    directory: folder.path,
+    cluster: '',
+    instance: 'a',
+    isReadAtStart: true,
+    logger,
+    ...times,
+    ...options,
+  });
+}
+
+function fixture(name: string): string {
+  return path.join(ROOT, `libs/alertmanager/test/snapshot/fixtures/v034-${name}.bin`);
+}
+
+/** Saves what a real Alertmanager has left in the folder. */
+async function saved(isImported = true): Promise<readonly Snapshots[]> {
+  for (const name of ['silences', 'nflog']) copyFileSync(fixture(name), path.join(folder.path, name));
+  const copy = await open();
+  const stored = copy.takeStored();
+  const theirs = new SnapshotDirectory(folder.path);
+  await theirs.read();
+  if (isImported) await theirs.markImported();
+  await copy.saveSilences(stored.flatMap(({ silences }) => silences));
+  await copy.saveEntries(stored.flatMap(({ entries }) => entries));
+  return stored;
+}
+
+function shown(stored: readonly Snapshots[]): string {
+  return JSON.stringify(stored, (_key, value: unknown) =>
+    value instanceof Map || value instanceof Set ? [...value] : value,
+  );
+}
+
+it('a copy is read back whole under another instance name, but not by another cluster', async () => {
+  const stored = await saved();
+  expect(shown(stored)).toMatch(/"matcherSets".*"firing":\["/u);
+  expect(shown((await open({ instance: '../b' })).takeStored())).toBe(shown(stored));
+  expect((await open({ cluster: 'other' })).takeStored()).toEqual([]);
+});
+
+it.each([
+  ['silences', false],
+  ['silences.imported', true],
+])('Alertmanager’s file is kept as %s (imported: %s)', async (name, isImported) => {
+  await saved(isImported);
+  expect(readFileSync(path.join(folder.path, name))).toEqual(readFileSync(fixture('silences')));
+});
+
+it('a copy that is older than the retention is not trusted', async () => {
+  await saved();
+  expect((await open({ nowMs: Date.now() + 2 * RETENTION_MS })).takeStored()).toEqual([]);
+});
+
+it('a damaged copy is reported, and does not stop the start', async () => {
+  await saved();
+  writeFileSync(path.join(folder.path, 'alerts/a@/silences'), 'damaged');
+  expect((await open()).takeStored()).toEqual([]);
+  expect(await new SnapshotDirectory(folder.path).read()).toBeUndefined();
+  expect(warnings).toEqual(['cannot read a local copy, relying on the log']);
+});

@@ -1,0 +1,122 @@
+import { describe, expect, it } from '@jest/globals';
+
+import { LIFETIME_MS, routesWith, Sender, story } from './bad-day.ts';
+import { type Process, SimulatedCluster } from './simulated-cluster.ts';
+
+const LONG_MS = 2 * LIFETIME_MS;
+
+/** Starts instances, and lets the first page for an alert that is posted only there. */
+async function paged(names: readonly string[], config = routesWith('5s')) {
+  const world = new SimulatedCluster({ config, partitions: 1, heartbeatMs: 1000, patienceMs: 2 * LONG_MS });
+  const cutOff = new Set<string>();
+  const start = (name: string): Process => world.start({ name, reachable: () => !cutOff.has(name) });
+  const all = names.map(start);
+  await world.run(2000);
+  const sender = new Sender(world, all.slice(0, 1));
+  await world.run(3000);
+  const restartAfterDowntime = async (): Promise<Process> => {
+    all[0]?.kill();
+    sender.to = [];
+    await world.run(LONG_MS);
+    return start('a');
+  };
+  return { world, all, sender, cutOff, restartAfterDowntime };
+}
+
+describe('after a downtime that outlasts an alert', () => {
+  it('its sender has its usual time to repeat it', async () => {
+    const { world, sender, restartAfterDowntime } = await paged(['a']);
+    const a = await restartAfterDowntime();
+    await world.run(LIFETIME_MS - 6000);
+    sender.to = [a];
+    await world.run(LONG_MS);
+    expect(story(world)).toEqual(['X fires']);
+  });
+
+  it('it is resolved once if nobody repeats it', async () => {
+    const { world, restartAfterDowntime } = await paged(['a']);
+    await restartAfterDowntime();
+    await world.run(LIFETIME_MS - 1000);
+    expect(story(world)).toEqual(['X fires']);
+    await world.run(LIFETIME_MS);
+    expect(story(world)).toEqual(['X fires', 'X ends']);
+  });
+
+  it.each([1000, LONG_MS])('it is resolved at the next tick if it is posted as ended %i ms ago', async (agoMs) => {
+    const { world, sender, restartAfterDowntime } = await paged(['a']);
+    const a = await restartAfterDowntime();
+    await world.run(1000);
+    sender.resolve([a], agoMs);
+    await world.run(6000);
+    expect(story(world)).toEqual(['X fires', 'X ends']);
+  });
+
+  it('the end of another alert does not close their group', async () => {
+    const { world, restartAfterDowntime } = await paged(['a']);
+    const other = new Sender(world, [await restartAfterDowntime()], { alertname: 'X', n: '2' });
+    await world.run(6000);
+    other.resolve();
+    await world.run(6000);
+    expect(story(world)).toEqual(['X fires', 'X fires, X2 fires', 'X fires, X2 ends']);
+  });
+
+  it('it does not keep a dead man’s switch alive', async () => {
+    const { world, restartAfterDowntime } = await paged(['a'], routesWith('5s', '1s'));
+    await restartAfterDowntime();
+    await world.run(LIFETIME_MS - 1000);
+    expect(story(world)).toEqual(['X fires']);
+  });
+});
+
+describe('an alert that is posted to one of two instances', () => {
+  it.each(['ab', 'a', 'b'])('is not resolved while %s cannot reach the log, nor afterwards', async (names) => {
+    const { world, sender, cutOff } = await paged(['a', 'b']);
+    for (const name of names) cutOff.add(name);
+    await world.run(LONG_MS);
+    cutOff.clear();
+    await world.run(LIFETIME_MS);
+    expect(story(world)).toEqual(['X fires']);
+    sender.to = [];
+    await world.run(LONG_MS);
+    expect(story(world)).toEqual(['X fires', 'X ends']);
+  });
+
+  it('is not resolved by an old copy, if its sender has moved to the other during an outage', async () => {
+    const { world, all, sender, cutOff } = await paged(['a', 'b'], routesWith('1s'));
+    cutOff.add('a');
+    await world.run(10_000);
+    sender.to = all.slice(1);
+    await world.run(LONG_MS + 2500);
+    cutOff.clear();
+    await world.run(10_000);
+    expect(story(world)).toEqual(['X fires']);
+  });
+
+  it('is resolved in the end if that instance never returns', async () => {
+    const { world, all, sender } = await paged(['a', 'b']);
+    all[0]?.kill();
+    sender.to = [];
+    await world.run(2 * LONG_MS + 6000);
+    expect(story(world)).toEqual(['X fires', 'X ends']);
+  });
+
+  it('pages again without the log, if it has ended on one and begins anew on the other', async () => {
+    const { world, all, sender, cutOff } = await paged(['a', 'b']);
+    cutOff.add('a').add('b');
+    sender.resolve();
+    await world.run(LIFETIME_MS);
+    void new Sender(world, all.slice(1));
+    await world.run(LIFETIME_MS);
+    expect(story(world)).toEqual(['X fires', 'X ends', 'X fires']);
+  });
+});
+
+it('an alert that is posted to both instances expires on time although one has died', async () => {
+  const { world, all, sender } = await paged(['a', 'b']);
+  sender.to = all;
+  await world.run(5000);
+  all[0]?.kill();
+  sender.to = [];
+  await world.run(LIFETIME_MS + 6000);
+  expect(story(world)).toEqual(['X fires', 'X ends']);
+});
