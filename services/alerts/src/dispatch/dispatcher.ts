@@ -76,8 +76,10 @@ interface GroupTimer {
   /** The last tick left to another owner, unless this instance has flushed the group since. */
   skippedTickMs?: number | undefined;
   flushingTickMs?: number | undefined;
-  /** Whether this instance flushes the skipped tick after all, because the owner has not got through. */
-  standsIn?: boolean;
+  /** Whether this instance is to flush for the last tick now, whoever owns the group. */
+  isDueAgain?: boolean;
+  /** The fingerprints of the alerts that were in doubt during the last flush. */
+  readonly doubted: Set<string>;
   /** The integrations that are still owed a notification after a failed attempt. */
   readonly failing: Map<Integration, FailingNotification>;
   done: Promise<void>;
@@ -146,6 +148,14 @@ export class Dispatcher {
     }
   }
 
+  /** Repeats a flush that was in doubt about an alert which has turned out to fire, because a page may be owed. */
+  reviewDoubts(): void {
+    const { clock, state } = this.#context;
+    const nowMs = clock.now();
+    const fires = (fingerprint: string): boolean => (state.alerts.get(fingerprint)?.endsAtMs ?? 0) > nowMs;
+    for (const timer of this.#timers.values()) if ([...timer.doubted].some(fires)) flushAgain(timer);
+  }
+
   /** Lists the notifications that have failed here, and that no instance has delivered since. */
   failing(): readonly FailingNotification[] {
     return [...this.#timers.values()].flatMap(({ failing }) => [...failing.values()]);
@@ -177,7 +187,13 @@ export class Dispatcher {
 
   #startTimer(id: string): void {
     if (this.#timers.has(id) || this.#stopping.signal.aborted) return;
-    const timer: GroupTimer = { id, wake: sharedAbortController(), failing: new Map(), done: Promise.resolve() };
+    const timer: GroupTimer = {
+      id,
+      wake: sharedAbortController(),
+      doubted: new Set(),
+      failing: new Map(),
+      done: Promise.resolve(),
+    };
     this.#timers.set(id, timer);
     timer.done = this.#run(timer);
   }
@@ -213,7 +229,8 @@ export class Dispatcher {
       timer.skippedTickMs = undefined;
     }
     const { lastTickMs, skippedTickMs } = timer;
-    if (skippedTickMs !== undefined && (timer.standsIn || this.#owns(group))) return skippedTickMs;
+    if (timer.isDueAgain && lastTickMs !== undefined) return lastTickMs;
+    if (skippedTickMs !== undefined && this.#owns(group)) return skippedTickMs;
     const latestMs = tickBefore(group.schedule, nowMs);
     if (latestMs !== undefined && latestMs > (lastTickMs ?? this.#handledUntilMs ?? -Infinity)) return latestMs;
     return tickAfter(group.schedule, lastTickMs ?? nowMs - 1);
@@ -223,7 +240,7 @@ export class Dispatcher {
     const group = this.#routing.groups.get(timer.id);
     if (group === undefined) return;
     timer.lastTickMs = Math.max(tickMs, timer.lastTickMs ?? tickMs);
-    if (!timer.standsIn && !this.#owns(group)) {
+    if (!timer.isDueAgain && !this.#owns(group)) {
       timer.skippedTickMs = tickMs;
       timer.failing.clear();
       void this.#standBy(timer, group);
@@ -231,7 +248,8 @@ export class Dispatcher {
       return;
     }
     timer.skippedTickMs = undefined;
-    timer.standsIn = false;
+    timer.isDueAgain = false;
+    timer.doubted.clear();
     timer.flushingTickMs = tickMs;
     try {
       await this.#flush(timer, group, tickMs);
@@ -249,13 +267,11 @@ export class Dispatcher {
       const turn = new Deadline(peerTimeoutMs, timer.wake.signal, clock);
       return isLeftUnfinished(log, key, turn.signal).finally(() => turn.clear());
     });
-    if (!(await Promise.all(watches)).includes(true)) return;
-    timer.standsIn = true;
-    timer.wake.abort();
+    if ((await Promise.all(watches)).includes(true)) flushAgain(timer);
   }
 
   /** Flushes a group to all integrations of its receiver concurrently. */
-  async #flush({ failing }: GroupTimer, group: Group, tickMs: number): Promise<void> {
+  async #flush({ doubted, failing }: GroupTimer, group: Group, tickMs: number): Promise<void> {
     const { groups, inhibitor, times } = this.#routing;
     const { clock, silences, observer, peerTimeoutMs, state, writer } = this.#context;
     const stopping = this.#stopping.signal;
@@ -271,7 +287,7 @@ export class Dispatcher {
     const suppressors = { inhibitor, times, silences };
     const suppressed = (alerts: readonly FlushedAlert[]): Suppression =>
       suppress(alerts, group.route.options, { tickMs, nowMs: clock.now() }, suppressors);
-    let handled = this.#alertsOf(group);
+    let handled = this.#alertsOf(group, doubted);
     const suppression = suppressed(handled);
     const integrations = this.#integrations(group);
     observer.suppressed(group, suppression, { tickMs, integrations: integrations.length });
@@ -282,7 +298,7 @@ export class Dispatcher {
       const routeLabels = (): LabelSet => routeLabelsOf(this.#routing, group, clock.now());
       const lastReads = new Map<Integration, readonly FlushedAlert[]>();
       const read = ({ integration }: TargetFlush): Suppression => {
-        const alerts = this.#alertsOf(group);
+        const alerts = this.#alertsOf(group, doubted);
         lastReads.set(integration, alerts);
         return suppressed(alerts);
       };
@@ -323,10 +339,11 @@ export class Dispatcher {
   }
 
   /** Returns a group's alerts as of now. One that has expired while its sender could not be heard is not resolved. */
-  #alertsOf({ id }: Group): readonly FlushedAlert[] {
+  #alertsOf({ id }: Group, doubted: Set<string>): readonly FlushedAlert[] {
     const { clock, hearing, state } = this.#context;
     return this.#routing.groups.alertsAt(id, clock.now()).map((alert) => {
       const isInDoubt = alert.resolved && hearing.mayHaveMissed(alert, state.via(alert.fingerprint));
+      if (isInDoubt) doubted.add(alert.fingerprint);
       return isInDoubt ? { ...alert, resolved: false, isInDoubt } : alert;
     });
   }
@@ -385,6 +402,11 @@ export class Dispatcher {
 
 function toTarget({ group, route }: GroupRef, { type, index }: Integration): NotificationTarget {
   return { groupKey: group.key, receiver: route.options.receiver, integration: type, index };
+}
+
+function flushAgain(timer: GroupTimer): void {
+  timer.isDueAgain = true;
+  timer.wake.abort();
 }
 
 function notingFailures(observer: FlushObserver, failing: GroupTimer['failing']): FlushObserver {

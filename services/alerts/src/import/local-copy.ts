@@ -2,7 +2,7 @@ import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
 
 import type { NotificationEntry, Silence } from '@tandem/alertmanager';
-import { entrySnapshotRecord, silenceSnapshotRecord } from '@tandem/alertmanager/snapshot';
+import type * as SnapshotFormat from '@tandem/alertmanager/snapshot';
 import { describeError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -51,8 +51,10 @@ export async function openLocalCopy(options: LocalCopyOptions): Promise<LocalCop
   return {
     isReadAtStart,
     takeStored: () => stored.splice(0).filter((snapshots) => snapshots !== undefined),
-    saveSilences: writerOf(own, 'silences', options, (silence) => silenceSnapshotRecord(silence, retentionMs)),
-    saveEntries: writerOf(own, 'nflog', options, entrySnapshotRecord),
+    saveSilences: writerOf(own, 'silences', options, (format, silence) =>
+      format.silenceSnapshotRecord(silence, retentionMs),
+    ),
+    saveEntries: writerOf(own, 'nflog', options, (format, entry) => format.entrySnapshotRecord(entry)),
   };
 }
 
@@ -71,18 +73,22 @@ function writerOf<Item extends object>(
   folder: string,
   name: SnapshotFile,
   { directory }: LocalCopyOptions,
-  encode: (item: Item) => Uint8Array,
+  encode: (format: typeof SnapshotFormat, item: Item) => Uint8Array,
 ): (items: Iterable<Item>) => Promise<void> {
   const file = path.join(folder, name);
   const encoded = new WeakMap<Item, Uint8Array>();
-  const recordOf = (item: Item): Uint8Array => {
-    const record = encoded.get(item) ?? encode(item);
-    encoded.set(item, record);
-    return record;
+  const recordsOf = async (items: readonly Item[]): Promise<readonly Uint8Array[]> => {
+    if (items.length === 0) return [];
+    const format = await import('@tandem/alertmanager/snapshot');
+    return items.map((item) => {
+      const record = encoded.get(item) ?? encode(format, item);
+      encoded.set(item, record);
+      return record;
+    });
   };
   let isLinked = false;
   return async (items) => {
-    const contents = Buffer.concat(Array.from(items, recordOf));
+    const contents = Buffer.concat(await recordsOf([...items]));
     await mkdir(folder, { recursive: true });
     await replaceFile(file, contents);
     // Another instance may be making the link too, and some file systems have none. The copy works without it.

@@ -3,7 +3,7 @@ import { readFile, readlink, rename, rm, symlink } from 'node:fs/promises';
 import path from 'node:path';
 
 import type { NotificationEntry, Silence } from '@tandem/alertmanager';
-import { readNflogSnapshot, readSilencesSnapshot, type SnapshotOutcome } from '@tandem/alertmanager/snapshot';
+import type { SnapshotOutcome } from '@tandem/alertmanager/snapshot';
 import { TandemError } from '@tandem/runtime/errors';
 
 import { replaceFile } from './replace-file.ts';
@@ -46,6 +46,8 @@ export class SnapshotDirectory {
     const marked = await this.#marked();
     const isNew = Object.entries(this.#digests).some(([file, digest]) => marked[file] !== digest);
     if (!isNew) return undefined;
+    // Loaded lazily, because most starts have nothing to import.
+    const { readNflogSnapshot, readSilencesSnapshot } = await import('@tandem/alertmanager/snapshot');
     return {
       silences: this.#records('silences', silences, readSilencesSnapshot),
       entries: this.#records('nflog', nflog, readNflogSnapshot),

@@ -210,6 +210,7 @@ class Alerts implements AlertsService {
   #pulse(): void {
     const { stalePosts, hearing } = this.#stores;
     stalePosts.pulse(this.clock.now());
+    this.#dispatcher?.reviewDoubts();
     if (hearing.isDeaf) this.#dispatcher?.ownersChanged();
   }
 

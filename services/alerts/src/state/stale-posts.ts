@@ -15,16 +15,23 @@ export class StalePosts {
 
   /** Notes that the process runs. Call it every second. */
   pulse(nowMs: number): void {
-    if (nowMs - this.#ranAtMs >= FREEZE_MS) this.#freeze = { fromMs: this.#ranAtMs, untilMs: nowMs };
+    if (nowMs - this.#ranAtMs >= FREEZE_MS) {
+      // Reading the backlog can itself stall the process.
+      const fromMs = this.#hasBacklogAt(this.#ranAtMs) ? this.#freeze.fromMs : this.#ranAtMs;
+      this.#freeze = { fromMs, untilMs: nowMs };
+    }
     this.#ranAtMs = nowMs;
   }
 
   isStale({ endsAtMs }: Alert, known: Alert | undefined, nowMs: number): boolean {
     this.pulse(nowMs);
-    const { fromMs, untilMs } = this.#freeze;
-    if (endsAtMs > nowMs || Math.abs(nowMs - untilMs) > BACKLOG_MS) return false;
+    if (endsAtMs > nowMs || !this.#hasBacklogAt(nowMs)) return false;
     // A repetition ends a lifetime after it was made. Half of that allows for the time in its sender's queue.
     const lifetimeMs = known === undefined ? 0 : known.endsAtMs - known.updatedAtMs;
-    return endsAtMs > fromMs + lifetimeMs / 2;
+    return endsAtMs > this.#freeze.fromMs + lifetimeMs / 2;
+  }
+
+  #hasBacklogAt(timeMs: number): boolean {
+    return Math.abs(timeMs - this.#freeze.untilMs) <= BACKLOG_MS;
   }
 }

@@ -18,11 +18,20 @@ export class Sender {
   readonly #world: SimulatedCluster;
   readonly #alert: { readonly labels: Record<string, string>; readonly startsAtMs: number };
 
-  constructor(world: SimulatedCluster, to: readonly Process[], labels: Record<string, string> = { alertname: 'X' }) {
+  private constructor(world: SimulatedCluster, to: readonly Process[], labels: Record<string, string>) {
     this.#world = world;
     this.to = to;
     this.#alert = { labels, startsAtMs: world.time.nowMs };
-    this.#repeat();
+  }
+
+  static start(
+    world: SimulatedCluster,
+    to: readonly Process[],
+    labels: Record<string, string> = { alertname: 'X' },
+  ): Sender {
+    const sender = new Sender(world, to, labels);
+    sender.#repeat();
+    return sender;
   }
 
   /** Posts the alert's end, and nothing after it. */

@@ -12,7 +12,7 @@ async function paged(names: readonly string[], config = routesWith('5s')) {
   const start = (name: string): Process => world.start({ name, reachable: () => !cutOff.has(name) });
   const all = names.map(start);
   await world.run(2000);
-  const sender = new Sender(world, all.slice(0, 1));
+  const sender = Sender.start(world, all.slice(0, 1));
   await world.run(3000);
   const restartAfterDowntime = async (): Promise<Process> => {
     all[0]?.kill();
@@ -33,7 +33,7 @@ describe('after a downtime that outlasts an alert', () => {
     expect(story(world)).toEqual(['X fires']);
   });
 
-  it('it is resolved once if nobody repeats it', async () => {
+  it('the alert is resolved once if nobody repeats it', async () => {
     const { world, restartAfterDowntime } = await paged(['a']);
     await restartAfterDowntime();
     await world.run(LIFETIME_MS - 1000);
@@ -42,25 +42,28 @@ describe('after a downtime that outlasts an alert', () => {
     expect(story(world)).toEqual(['X fires', 'X ends']);
   });
 
-  it.each([1000, LONG_MS])('it is resolved at the next tick if it is posted as ended %i ms ago', async (agoMs) => {
-    const { world, sender, restartAfterDowntime } = await paged(['a']);
-    const a = await restartAfterDowntime();
-    await world.run(1000);
-    sender.resolve([a], agoMs);
-    await world.run(6000);
-    expect(story(world)).toEqual(['X fires', 'X ends']);
-  });
+  it.each([1000, LONG_MS])(
+    'the alert is resolved at the next tick if it is posted as ended %i ms ago',
+    async (agoMs) => {
+      const { world, sender, restartAfterDowntime } = await paged(['a']);
+      const a = await restartAfterDowntime();
+      await world.run(1000);
+      sender.resolve([a], agoMs);
+      await world.run(6000);
+      expect(story(world)).toEqual(['X fires', 'X ends']);
+    },
+  );
 
   it('the end of another alert does not close their group', async () => {
     const { world, restartAfterDowntime } = await paged(['a']);
-    const other = new Sender(world, [await restartAfterDowntime()], { alertname: 'X', n: '2' });
+    const other = Sender.start(world, [await restartAfterDowntime()], { alertname: 'X', n: '2' });
     await world.run(6000);
     other.resolve();
     await world.run(6000);
     expect(story(world)).toEqual(['X fires', 'X fires, X2 fires', 'X fires, X2 ends']);
   });
 
-  it('it does not keep a dead man’s switch alive', async () => {
+  it('the alert does not keep a dead man’s switch alive', async () => {
     const { world, restartAfterDowntime } = await paged(['a'], routesWith('5s', '1s'));
     await restartAfterDowntime();
     await world.run(LIFETIME_MS - 1000);
@@ -105,7 +108,7 @@ describe('an alert that is posted to one of two instances', () => {
     cutOff.add('a').add('b');
     sender.resolve();
     await world.run(LIFETIME_MS);
-    void new Sender(world, all.slice(1));
+    Sender.start(world, all.slice(1));
     await world.run(LIFETIME_MS);
     expect(story(world)).toEqual(['X fires', 'X ends', 'X fires']);
   });
@@ -119,4 +122,16 @@ it('an alert that is posted to both instances expires on time although one has d
   sender.to = [];
   await world.run(LIFETIME_MS + 6000);
   expect(story(world)).toEqual(['X fires', 'X ends']);
+});
+
+it('an alert that was in doubt at its first tick pages as soon as it is repeated', async () => {
+  const world = new SimulatedCluster({ config: routesWith('5m') });
+  const a = world.start({ name: 'a', reachable: () => false });
+  await world.run(6000);
+  void a.post({ labels: { alertname: 'X' }, endsAtMs: world.time.nowMs + 500 });
+  await world.run(3000);
+  expect(story(world)).toEqual([]);
+  Sender.start(world, [a]);
+  await world.run(2000);
+  expect(story(world)).toEqual(['X fires']);
 });

@@ -22,12 +22,12 @@ describe('an instance that starts without the log', () => {
   it('pages at once for what is new, and not for what is silenced or told', async () => {
     const { world, log, first, restart } = await started();
     await silence(world, first, 'Silenced');
-    const senders = ['Silenced', 'Told'].map((alertname) => new Sender(world, [first], { alertname }));
+    const senders = ['Silenced', 'Told'].map((alertname) => Sender.start(world, [first], { alertname }));
     await world.run(3000);
     log.isAway = true;
     const a = restart();
     for (const sender of senders) sender.to = [a];
-    void new Sender(world, [a], { alertname: 'New' });
+    Sender.start(world, [a], { alertname: 'New' });
     await world.run(6000);
     expect(story(world)).toEqual(['Told fires', 'New fires']);
     log.isAway = false;
@@ -37,14 +37,14 @@ describe('an instance that starts without the log', () => {
 
   it('pages at once without a disk too', async () => {
     const world = new SimulatedCluster();
-    void new Sender(world, [world.start({ name: 'a', reachable: () => false })]);
+    Sender.start(world, [world.start({ name: 'a', reachable: () => false })]);
     await world.run(6000);
     expect(story(world)).toEqual(['X fires']);
   });
 
   it.each([0, 6000])('reports the end of an alert that it told of before, %i ms after its start', async (afterMs) => {
     const { world, log, first, restart } = await started();
-    const sender = new Sender(world, [first]);
+    const sender = Sender.start(world, [first]);
     await world.run(3000);
     log.isAway = true;
     const a = restart();
@@ -56,10 +56,10 @@ describe('an instance that starts without the log', () => {
 
   it('gives the log the notifications that only its disk has', async () => {
     const { world, log, first, restart } = await started();
-    const senders = [new Sender(world, [first])];
+    const senders = [Sender.start(world, [first])];
     await world.run(40_000);
     log.isAway = true;
-    senders.push(new Sender(world, [first], { alertname: 'X', n: '2' }));
+    senders.push(Sender.start(world, [first], { alertname: 'X', n: '2' }));
     await world.run(8000);
     const a = restart();
     await world.run(6000);
@@ -82,7 +82,7 @@ describe('an instance that starts without the log', () => {
     await world.run(6000);
     log.isAway = false;
     b.kill();
-    void new Sender(world, [a]);
+    Sender.start(world, [a]);
     await world.run(10_000);
     expect(story(world)).toEqual(['X fires']);
     expect(a.service.backend.silenceWarning(id)).toBeUndefined();
@@ -95,7 +95,7 @@ describe('a silence that is made without the log', () => {
     log.isAway = true;
     const id = await silence(world, first, 'X');
     const a = restart();
-    void new Sender(world, [a]);
+    Sender.start(world, [a]);
     await world.run(10_000);
     expect(a.service.backend.silenceWarning(id)).toContain('other instances may not know');
     const b = world.start({ name: 'b' });

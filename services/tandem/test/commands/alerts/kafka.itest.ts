@@ -78,7 +78,7 @@ describeWithKafka('two instances with separate directories on Kafka', () => {
     const early = await launchAlerts({ name: 'early', config: quickConfig(sink.url), dir, flags });
     peers.push(early);
     await early.process.waitForLine(/missing: run \\?"tandem topics create\\?"/u);
-    await post(early, { alertname: 'Early' });
+    expect(await post(early, { alertname: 'Early' })).toBe(200);
     await until(() => sink.count('Early') > 0, { what: 'the notification' });
     await createTopics(config);
     await until(async () => (await clusterOf(early)).status === 'ready', { what: 'the log to be read' });
