@@ -11,6 +11,7 @@ import {
 import type { ApiBackend } from '../api/backend.ts';
 import { DISPATCHER_METRICS, INTAKE_METRICS } from '../metrics/alerts.ts';
 import { sizeProblem } from '../state/alert-size.ts';
+import { mayBeDelayed } from '../state/stale-posts.ts';
 import type { AlertsOptions } from './options.ts';
 import type { Running, Stores } from './stores.ts';
 
@@ -50,7 +51,8 @@ export function createIntake(
   /** Returns false if the alert is dropped. */
   const receive = (alert: Alert, nowMs: number): boolean => {
     const fingerprint = computeFingerprint(alert.labels);
-    if (stalePosts.isStale(alert, state.alerts.get(fingerprint), nowMs)) {
+    const known = state.alerts.get(fingerprint);
+    if (stalePosts.isStale(alert, known, nowMs)) {
       counts.dropped.inc({ reason: 'stale' });
       return false;
     }
@@ -59,11 +61,12 @@ export function createIntake(
       counts.limited.inc(settings.alertNamesInMetrics ? { alertname: alert.labels.get('alertname') ?? '' } : {});
       return false;
     }
-    if (state.outbox.size >= MAX_WAITING && state.alerts.get(fingerprint) === undefined) {
+    if (state.outbox.size >= MAX_WAITING && known === undefined) {
       counts.dropped.inc({ reason: 'outbox-full' });
       return false;
     }
-    const changes = state.receive(fingerprint, alert, nowMs);
+    const taken = mayBeDelayed(alert, known, nowMs) ? { ...alert, resolvedAtMs: undefined } : alert;
+    const changes = state.receive(fingerprint, taken, nowMs);
     running.dispatcher()?.updateTimers(changes);
     return true;
   };

@@ -1,4 +1,4 @@
-import type { Alert } from '@tandem/alertmanager';
+import { type Alert, isResolved } from '@tandem/alertmanager';
 
 /** A process that has not run for this long was frozen. */
 const FREEZE_MS = 5000;
@@ -34,4 +34,13 @@ export class StalePosts {
   #hasBacklogAt(timeMs: number): boolean {
     return Math.abs(timeMs - this.#freeze.untilMs) <= BACKLOG_MS;
   }
+}
+
+/**
+ * Checks whether a past end may be that of a repetition from a long queue: the alert has expired here, and the post does
+ * not cut it short. Such a post ends the alert, but must not make late copies of the fresh ones behind it.
+ */
+export function mayBeDelayed(posted: Alert, known: Alert | undefined, nowMs: number): boolean {
+  if (known === undefined || !isResolved(known, nowMs) || (known.resolvedAtMs ?? 0) >= known.startsAtMs) return false;
+  return posted.endsAtMs > known.endsAtMs || isResolved(known, known.updatedAtMs);
 }

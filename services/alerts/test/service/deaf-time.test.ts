@@ -54,6 +54,16 @@ describe('after a downtime that outlasts an alert', () => {
     },
   );
 
+  it('repetitions that have expired in their sender’s queue do not shut out the fresh ones', async () => {
+    const { world, sender, restartAfterDowntime } = await paged(['a'], routesWith('1m'));
+    const a = await restartAfterDowntime();
+    await world.run(1000);
+    for (const agoMs of [5000, 6000, 1000]) sender.resolve([a], agoMs);
+    sender.to = [a];
+    await world.run(LIFETIME_MS);
+    expect(story(world)).toEqual(['X fires']);
+  });
+
   it('the end of another alert does not close their group', async () => {
     const { world, restartAfterDowntime } = await paged(['a']);
     const other = Sender.start(world, [await restartAfterDowntime()], { alertname: 'X', n: '2' });
