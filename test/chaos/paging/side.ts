@@ -55,7 +55,7 @@ export class Side {
   async killSenderOf(name: string): Promise<void> {
     const { sender } = await until(
       () => this.#pager.deliveries.find(({ alerts }) => alerts[0]?.labels['name'] === name),
-      { what: `a request about ${name}` },
+      { what: `a request about ${name} from ${this.instances[0]?.process.name ?? ''} or its peer` },
     );
     await Promise.all(this.processes(NAMES.filter((each) => each === sender)).map((process) => process.kill()));
   }
