@@ -126,7 +126,7 @@ async function startPair(
   await writeFile(rules, RULES);
   for (const replica of NAMES) {
     const config = JSON.stringify({
-      global: { scrape_interval: '1s', evaluation_interval: '1s', external_labels: { replica } },
+      global: { scrape_interval: '3s', evaluation_interval: '1s', external_labels: { replica } },
       rule_files: [rules],
       scrape_configs: [{ job_name: 'causes', static_configs: [{ targets: [new URL(causes.url).host] }] }],
       alerting: {
