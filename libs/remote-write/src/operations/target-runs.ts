@@ -20,22 +20,22 @@ export interface TargetRuns {
 
 /** Checks whether a key is that of an `up` series. It must match `target-runs.as`. */
 export function isUpKey(key: number): boolean {
-  return key % 4 === 1;
+  return (key & 3) === 1;
 }
 
 /** Checks whether a key is that of `up` or `scrape_*`, which Prometheus writes for as long as it has the target. */
 export function describesScrapes(key: number): boolean {
-  return key % 4 !== 0;
+  return (key & 3) !== 0;
 }
 
 /** Returns the keys of the scraped series, of `up` and of `scrape_*` that go with any one of them. */
 export function keysOfScrape(key: number): readonly number[] {
-  return [0, 1, 2].map((kind) => key - (key % 4) + kind);
+  return [0, 1, 2].map((kind) => key - (key & 3) + kind);
 }
 
 /** Returns the key of the `up` series that have the same `job`, `instance` and `metrics_path` as those of a key. */
 export function upKeyOf(key: number): number {
-  return key - (key % 4) + 1;
+  return key - (key & 3) + 1;
 }
 
 /** What some samples hold: only stale markers, zeros too, or other values too. It must match `target-runs.as`. */

@@ -1,10 +1,13 @@
 // Decides which targets a standby may add to those of the elected replica (SPEC.md, "Targets that only a standby has").
 import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { isUpKey, upKeyOf } from '@tandem/remote-write';
+import { entryOf } from '@tandem/runtime/maps';
 
 import type { Moment } from '../moment.ts';
 import { medianOf } from '../output-view.ts';
 import { BREAK_MS, type Stock } from '../sent/inventory.ts';
+import type { Listed } from '../sent/listed.ts';
+import { summary } from '../sent/recent-records.ts';
 import { progressOf } from '../situation.ts';
 import { BATCHES_MS, DISCOVERY_MS, RECENT_MS, REMOVAL_INTERVALS } from '../waits.ts';
 import { type Disagreement, disagreementsOf } from './disagreements.ts';
@@ -17,12 +20,18 @@ const NEW_MS = RECENT_MS + DISCOVERY_MS + BATCHES_MS;
 /** `early` and `left-out` both refuse a target. Only the second is a gap that a user may want to know of. */
 export type Addition = 'allowed' | 'early' | 'left-out';
 
+const disagreementsIn = summary((records, elected: string, standby: string): readonly Disagreement[] => {
+  const theirs = upArrivalsOf(records, standby);
+  return [...upArrivalsOf(records, elected)].flatMap(([key, arrivals]) =>
+    disagreementsOf(arrivals, theirs.get(key) ?? []),
+  );
+});
+
 /** The answers hold for one moment. */
 export class Additions {
   readonly #moment: Moment;
   readonly #reports: Reports;
   readonly #rivals = new Map<string, Rival>();
-  readonly #disagreements = new Map<string, readonly Disagreement[]>();
 
   constructor(moment: Moment, reports: Reports) {
     this.#moment = moment;
@@ -93,25 +102,8 @@ export class Additions {
 
   /** Returns the recent times in which the elected replica had an `up` that a standby lacked. */
   disagreementsWith(standby: string): readonly Disagreement[] {
-    const known = this.#disagreements.get(standby);
-    if (known !== undefined) return known;
-    const own = this.#upArrivalsOf(this.#moment.elected.replica);
-    const theirs = this.#upArrivalsOf(standby);
-    const found = [...own].flatMap(([key, arrivals]) => disagreementsOf(arrivals, theirs.get(key) ?? []));
-    this.#disagreements.set(standby, found);
-    return found;
-  }
-
-  #upArrivalsOf(replica: string): ReadonlyMap<number, readonly number[]> {
-    const { view, open } = this.#moment;
-    const arrivals = new Map<number, number[]>();
-    for (const sent of open.recent.since(view.situation.nowMs - RECENT_MS)) {
-      for (const [run, key] of sent.replica === replica ? sent.runs.keys.entries() : []) {
-        if (!isUpKey(key) || sent.scrapeOf(run)?.content === 'markers') continue;
-        if (arrivals.get(key)?.push(sent.arrivedMs) === undefined) arrivals.set(key, [sent.arrivedMs]);
-      }
-    }
-    return arrivals;
+    const { view, open, elected } = this.#moment;
+    return disagreementsIn(open.recent.steady(view.situation.nowMs), elected.replica, standby);
   }
 
   #asRival(key: number, standby: string): Rival {
@@ -147,4 +139,17 @@ export class Additions {
 /** Checks whether the elected replica has scraped a target after the standby ended it, or missed its turn. */
 function hasOutlasted(seenMs: number, stock: Stock | undefined, turnMs: number): boolean {
   return stock === undefined || seenMs > stock.sent.arrivedMs + (stock.content === 'markers' ? BATCHES_MS : turnMs);
+}
+
+function upArrivalsOf(records: readonly Listed[], replica: string): ReadonlyMap<number, readonly number[]> {
+  const arrivals = new Map<number, number[]>();
+  for (const sent of records.filter((one) => one.replica === replica)) {
+    const { keys } = sent.runs;
+    for (let run = 0; run < keys.length; run++) {
+      const key = keys[run] ?? 0;
+      if (isUpKey(key) && sent.scrapeOf(run)?.content !== 'markers')
+        entryOf(arrivals, key, () => []).push(sent.arrivedMs);
+    }
+  }
+  return arrivals;
 }

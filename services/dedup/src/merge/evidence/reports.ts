@@ -5,6 +5,7 @@ import { isUpKey, type RunScrape } from '@tandem/remote-write';
 import type { OutputView } from '../output-view.ts';
 import type { Listed } from '../sent/listed.ts';
 import type { OpenTargets } from '../sent/open-targets.ts';
+import { summary } from '../sent/recent-records.ts';
 import { progressOf } from '../situation.ts';
 import { BATCHES_MS, RECENT_MS } from '../waits.ts';
 import { resumedMs } from './absence.ts';
@@ -12,6 +13,8 @@ import type { Report } from './signs.ts';
 
 /** Of several `up` series under one key, the first of these that any of them gives counts. */
 const GRAVEST_FIRST: readonly Report[] = ['failing', 'supplied', 'missed', 'awaited', 'well', 'removed'];
+
+const resumedIn = summary((records, elected: string) => resumedMs(records, elected));
 
 /** The answers hold for one moment. */
 export class Reports {
@@ -128,7 +131,7 @@ export class Reports {
     const view = this.#view;
     const { elected, nowMs } = view.situation;
     for (const [key, open] of this.#open.all) if (isUpKey(key) && open.heldRows(view).size > 0) return Infinity;
-    let newestMs = resumedMs(this.#open.recent.since(nowMs - RECENT_MS), elected);
+    let newestMs = resumedIn(this.#open.recent.steady(nowMs), elected);
     // A series forgets a change of its source after four samples, and a hole in old timestamps can show later.
     // A new owner does not know of changes before the recent records, so no owner counts them.
     for (const { changedMs } of view.targets.ups.values()) {

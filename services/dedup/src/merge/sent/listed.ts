@@ -72,11 +72,6 @@ export class Listed {
     return this.#packed.some((_, run) => (this.scrapeOf(run)?.content ?? 'markers') === 'markers');
   }
 
-  hasAnyOf(wanted: readonly number[]): boolean {
-    for (const key of this.runs.keys) for (const other of wanted) if (key === other) return true;
-    return false;
-  }
-
   /** Returns the keys of its runs that have a timestamp. */
   keysAt(timestampMs: number): readonly number[] {
     return this.runs.keys.filter((_, run) => this.scrapeOf(run)?.timestampMs === timestampMs);

@@ -19,8 +19,8 @@ import type { SampleReader } from './sample-reader.ts';
 const TURN_MS = 10_000;
 /** A target that has waited this long gets no turn any more. It is less than the watermark's usual delay. */
 const LONGEST_QUEUE_MS = 60_000;
-/** Up to this many keys are found faster by comparing than in a map. */
-const FEW_TARGETS = 16;
+/** The last bits of a key rule out most records much faster than a map does. */
+const ENDING_MASK = 4095;
 
 export interface OpenOptions extends OutputOptions {
   readonly filter: RecordFilter;
@@ -182,7 +182,8 @@ export class OpenTargets {
     for (const target of renumbered) target.unload({ kind: 'queued', sinceMs: position.nowMs });
     this.#numbering = this.decoded.targets.numbering;
     const targets = [...renumbered, ...queued];
-    const records = await this.recent.within(widestOf(targets.map(({ reach }) => reach)), position.until);
+    const listed = await this.recent.within(widestOf(targets.map(({ reach }) => reach)), position.until);
+    const records = mayHaveAnyOf(targets, listed);
     const { admitted, bytes } = this.#admit(targets, records);
     const wanted = new Map(placesOf(admitted, records));
     for (const { oldestMs } of wanted.keys()) this.#oldestMs = Math.min(this.#oldestMs, oldestMs);
@@ -247,12 +248,19 @@ function byTurn(one: OpenTarget, other: OpenTarget): number {
   return queuedAtMs(one) - queuedAtMs(other) || one.key - other.key;
 }
 
+function mayHaveAnyOf(targets: readonly OpenTarget[], records: readonly Listed[]): readonly Listed[] {
+  const endings = new Uint8Array(ENDING_MASK + 1);
+  for (const { key } of targets) endings[key & ENDING_MASK] = 1;
+  return records.filter(({ runs: { keys } }) => {
+    for (let run = 0; run < keys.length; run++) if (endings[(keys[run] ?? 0) & ENDING_MASK] === 1) return true;
+    return false;
+  });
+}
+
 /** Yields the records that have samples within the reach of some targets, with the places of those. */
 function* placesOf(targets: readonly OpenTarget[], records: readonly Listed[]): Generator<[Listed, readonly Place[]]> {
   const reaches = new Map(targets.map(({ key, reach }) => [key, reach]));
-  const few = targets.length <= FEW_TARGETS ? [...reaches.keys()] : undefined;
   for (const sent of records) {
-    if (few !== undefined && !sent.hasAnyOf(few)) continue;
     const places = placesIn(sent, (key) => {
       const reach = reaches.get(key);
       return reach !== undefined && isWithin(reach, sent);

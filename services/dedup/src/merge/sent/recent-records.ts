@@ -1,4 +1,5 @@
 import { QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { entryOf } from '@tandem/runtime/maps';
 
 import type { Reach } from '../reach.ts';
 import { isBacklog, overtakenMs, progressOf, type Situation } from '../situation.ts';
@@ -19,6 +20,7 @@ export class RecentRecords {
   readonly #read: (reach: Reach, until: number) => Promise<void>;
   /** The stream's records from a log time on, in order. */
   #listed: Listed[] = [];
+  #steady: readonly Listed[] = [];
 
   /** @param read lists the records within a reach and before an offset, as far as they are not listed */
   constructor(read: (reach: Reach, until: number) => Promise<void>) {
@@ -70,6 +72,23 @@ export class RecentRecords {
     return this.#listed.slice(this.#indexFrom(fromMs));
   }
 
+  /**
+   * Returns the records of the last six minutes, up to the newest that was its replica's first in a second. It is the
+   * same list until the next such record or second, so a large pair's summaries need not be made for each record.
+   */
+  steady(nowMs: number): readonly Listed[] {
+    const from = this.#indexFrom(startOfSecond(nowMs) + 1000 - RECENT_MS);
+    const heard = new Set<string>();
+    let until = from;
+    for (let at = this.#indexFrom(startOfSecond(this.#listed.at(-1)?.arrivedMs ?? 0)); at < this.#listed.length; at++) {
+      const replica = this.#listed[at]?.replica ?? '';
+      if (!heard.has(replica)) until = at + 1;
+      heard.add(replica);
+    }
+    const isKnown = this.#steady[0] === this.#listed[from] && this.#steady.length === until - from;
+    return isKnown ? this.#steady : (this.#steady = this.#listed.slice(from, until));
+  }
+
   /** Counts the samples of all replicas that arrived from a log time on. */
   samplesSince(fromMs: number): number {
     return this.since(fromMs).reduce((sum, { samples }) => sum + samples, 0);
@@ -100,6 +119,7 @@ export class RecentRecords {
     this.#listed = this.#listed.slice(this.#indexFrom(fromMs));
     this.extendedFromMs = Math.max(this.extendedFromMs, fromMs);
     this.inventory.sweep(fromMs);
+    this.#steady = [];
   }
 
   /**
@@ -131,4 +151,20 @@ export class RecentRecords {
     }
     return from;
   }
+}
+
+/** Returns a function that sums a list of records up only once for the same replicas. */
+export function summary<Names extends readonly string[], Result>(
+  sumUp: (records: readonly Listed[], ...replicas: Names) => Result,
+): (records: readonly Listed[], ...replicas: Names) => Result {
+  const byList = new WeakMap<readonly Listed[], Map<string, Result>>();
+  return (records, ...replicas) => {
+    const known = byList.get(records) ?? new Map<string, Result>();
+    byList.set(records, known);
+    return entryOf(known, JSON.stringify(replicas), () => sumUp(records, ...replicas));
+  };
+}
+
+function startOfSecond(timeMs: number): number {
+  return Math.floor(timeMs / 1000) * 1000;
 }
