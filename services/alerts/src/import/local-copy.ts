@@ -20,6 +20,9 @@ export interface LocalCopy {
   saveEntries(entries: Iterable<NotificationEntry>): Promise<void>;
 }
 
+/** Puts a link to a copy in the place of Alertmanager's file, and tells whether it is there. */
+type Link = (name: SnapshotFile, file: string) => Promise<boolean>;
+
 interface LocalCopyOptions extends Pick<LocalCopy, 'isReadAtStart'> {
   /** `--storage.path` */
   readonly directory: string;
@@ -45,16 +48,21 @@ export async function openLocalCopy(options: LocalCopyOptions): Promise<LocalCop
   const suffix = `@${encodeURIComponent(cluster)}`;
   const names = ((await readdir(copies).catch(passOver)) ?? []).filter((name) => name.endsWith(suffix));
   const recent = await Promise.all(names.map((name) => keepIfRecent(path.join(copies, name), options).catch(passOver)));
-  const folders = isReadAtStart ? [directory, ...recent.filter((folder) => folder !== undefined)] : [];
+  const folders = isReadAtStart ? recent.filter((folder) => folder !== undefined) : [];
   const stored = await Promise.all(folders.map((folder) => new SnapshotDirectory(folder).read().catch(passOver)));
+  const theirs = new SnapshotDirectory(directory);
+  const left = isReadAtStart ? await theirs.read().catch(passOver) : undefined;
+  stored.unshift(left);
+  const hasRead = left !== undefined;
+  const link: Link = (name, file) => theirs.link(name, file, hasRead);
   const own = path.join(copies, encodeURIComponent(instance) + suffix);
   return {
     isReadAtStart,
     takeStored: () => stored.splice(0).filter((snapshots) => snapshots !== undefined),
-    saveSilences: writerOf(own, 'silences', options, (format, silence) =>
+    saveSilences: writerOf(own, 'silences', link, (format, silence) =>
       format.silenceSnapshotRecord(silence, retentionMs),
     ),
-    saveEntries: writerOf(own, 'nflog', options, (format, entry) => format.entrySnapshotRecord(entry)),
+    saveEntries: writerOf(own, 'nflog', link, (format, entry) => format.entrySnapshotRecord(entry)),
   };
 }
 
@@ -72,7 +80,7 @@ async function keepIfRecent(
 function writerOf<Item extends object>(
   folder: string,
   name: SnapshotFile,
-  { directory }: LocalCopyOptions,
+  link: Link,
   encode: (format: typeof SnapshotFormat, item: Item) => Uint8Array,
 ): (items: Iterable<Item>) => Promise<void> {
   const file = path.join(folder, name);
@@ -92,6 +100,6 @@ function writerOf<Item extends object>(
     await mkdir(folder, { recursive: true });
     await replaceFile(file, contents);
     // Another instance may be making the link too, and some file systems have none. The copy works without it.
-    isLinked ||= await new SnapshotDirectory(directory).link(name, file).catch(() => false);
+    isLinked ||= await link(name, file).catch(() => false);
   };
 }

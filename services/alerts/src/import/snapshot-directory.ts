@@ -40,8 +40,8 @@ export class SnapshotDirectory {
    * @throws {TandemError} `TANDEM_ALERTS_SNAPSHOT` for an unreadable file, which also stops Alertmanager from starting
    */
   async read(): Promise<Snapshots | undefined> {
-    const silences = await this.#foreignBytes('silences');
-    const nflog = await this.#foreignBytes('nflog');
+    const silences = await this.#leftBytes('silences');
+    const nflog = await this.#leftBytes('nflog');
     this.#digests = { ...computeDigest('silences', silences), ...computeDigest('nflog', nflog) };
     const marked = await this.#marked();
     const isNew = Object.entries(this.#digests).some(([file, digest]) => marked[file] !== digest);
@@ -66,23 +66,34 @@ export class SnapshotDirectory {
 
   /**
    * Makes Alertmanager's file a link to a snapshot of Tandem's, so that an Alertmanager can take over again. It reads
-   * through the link and then replaces it. A file of its own stays until it is imported, and is then renamed.
+   * through the link and then replaces it. A file of its own stays until Tandem has its contents, and is then renamed.
    *
+   * @param hasRead whether the snapshot includes what `read` has returned, although the log may not have that yet
    * @returns whether the link is in place
    */
-  async link(file: SnapshotFile, snapshot: string): Promise<boolean> {
+  async link(file: SnapshotFile, snapshot: string, hasRead: boolean): Promise<boolean> {
     const place = path.join(this.#directory, file);
     const digest = computeDigest(file, await this.#foreignBytes(file))[file];
     if (digest === undefined) await rm(place, { force: true });
-    else if (digest === (await this.#marked())[file]) await rename(place, `${place}.imported`);
+    else if (digest === (hasRead ? this.#digests : await this.#marked())[file])
+      await rename(place, `${place}.imported`);
     else return false;
     await symlink(path.relative(this.#directory, snapshot), place);
     return true;
   }
 
+  /** Reads what an Alertmanager has left, also if that has made way for a link before it reached a log. */
+  async #leftBytes(file: SnapshotFile): Promise<Buffer | undefined> {
+    return this.#bytes((await this.#isLink(file)) ? `${file}.imported` : file);
+  }
+
   async #foreignBytes(file: SnapshotFile): Promise<Buffer | undefined> {
+    return (await this.#isLink(file)) ? undefined : this.#bytes(file);
+  }
+
+  async #isLink(file: SnapshotFile): Promise<boolean> {
     const target = await readlink(path.join(this.#directory, file)).catch(() => '');
-    return target.startsWith(COPIES + path.sep) ? undefined : this.#bytes(file);
+    return target.startsWith(COPIES + path.sep);
   }
 
   #records<T>(file: string, bytes: Buffer | undefined, read: (bytes: Uint8Array) => SnapshotOutcome<T>): readonly T[] {

@@ -61,12 +61,21 @@ it('a copy is read back whole under another instance name, but not by another cl
   expect((await open({ cluster: 'other' })).takeStored()).toEqual([]);
 });
 
-it.each([
-  ['silences', false],
-  ['silences.imported', true],
-])('Alertmanager’s file is kept as %s (imported: %s)', async (name, isImported) => {
-  await saved(isImported);
-  expect(readFileSync(path.join(folder.path, name))).toEqual(readFileSync(fixture('silences')));
+it.each([true, false])(
+  'an Alertmanager finds the copy, and its own file is kept (imported: %s)',
+  async (isImported) => {
+    await saved(isImported);
+    await (await open()).saveSilences([]);
+    expect(readFileSync(path.join(folder.path, 'silences'))).toHaveLength(0);
+    expect(readFileSync(path.join(folder.path, 'silences.imported'))).toEqual(readFileSync(fixture('silences')));
+    expect((await new SnapshotDirectory(folder.path).read()) === undefined).toBe(isImported);
+  },
+);
+
+it('Alertmanager’s file stays in its place while neither the copy nor the log has it', async () => {
+  copyFileSync(fixture('silences'), path.join(folder.path, 'silences'));
+  await (await open({ isReadAtStart: false })).saveSilences([]);
+  expect(readFileSync(path.join(folder.path, 'silences'))).toEqual(readFileSync(fixture('silences')));
 });
 
 it('a copy that is older than the retention is not trusted', async () => {
