@@ -105,6 +105,26 @@ test('shows what the running services know: merged tenants, and the answer of a 
   });
 });
 
+test('passes a lone alerts service until its pages fail', async () => {
+  target.answer = () => ({ status: 403, body: 'revoked' });
+  const receivers = [{ name: 'pager', webhook_configs: [{ url: target.url }] }];
+  await writeFile(
+    join(folder.path, 'routes.yml'),
+    JSON.stringify({ route: { receiver: 'pager', group_wait: '0s' }, receivers }),
+  );
+  const config = 'web: { listen_address: "127.0.0.1:0" }\nalerts: { config_file: routes.yml }';
+  const tandem = await start('alerts', config);
+  await untilDiagnosed(async () => {
+    expect(await runDoctor(folder.path, config)).toMatchObject({ code: 0, states: { log: 'ok' } });
+  });
+  const body = JSON.stringify([{ labels: { alertname: 'Down' } }]);
+  await fetch(`${tandem.url}/api/v2/alerts`, { method: 'POST', headers: { 'content-type': 'application/json' }, body });
+  await untilDiagnosed(async () => {
+    const { code, texts } = await runDoctor(folder.path, config);
+    expect([code, texts['instances']]).toEqual([1, expect.stringContaining('Notifications to pager')]);
+  });
+});
+
 test('warns before a certificate expires, and of a secret that a running process cannot use', async () => {
   const authority = await createCertificates(folder.path);
   const { certFile } = await issueCertificate(authority, 'tandem', Date.now() + 600_000);

@@ -11,6 +11,7 @@ import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { damageFindings } from '../findings/log-space.ts';
 import { examineDisk, examineLog, logFinding } from '../findings/stores.ts';
 import type { OpenLog } from '../installation.ts';
+import { checkAlertsOnly } from './alerts-only.ts';
 import { type Check, checkOf, type Outcome, outcomeOfStore, runCheck } from './check.ts';
 import { checkContents, CHECKS } from './contents.ts';
 import { type Located, outOfSight } from './locate.ts';
@@ -59,9 +60,13 @@ export async function checkLog(located: Located, timeoutMs: number): Promise<rea
     ...spreadFindings(config.stream.spread, open.config.stream.spread),
     ...(driver?.isCopy === true ? [OLDER_FORMAT] : []),
   ];
+  const ofAlerts =
+    examined.isReadable || driver === undefined
+      ? undefined
+      : await within(timeoutMs, () => checkAlertsOnly(located, open, timeoutMs)).catch(() => undefined);
   const checks = examined.isReadable
     ? [checkOf('log', outcomeOfStore({ ...examined, findings })), ...(await checkContents(located, open, timeoutMs))]
-    : [...withoutLog(outcomeOfStore(examined))];
+    : (ofAlerts ?? [...withoutLog(outcomeOfStore(examined))]);
   // This comes last, so that it includes the damage that the other checks have met.
   if (driver !== undefined)
     checks.splice(1, 0, await runCheck('checksums', timeoutMs, () => verify(driver, timeoutMs)));
