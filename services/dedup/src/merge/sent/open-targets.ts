@@ -252,7 +252,7 @@ function mayHaveAnyOf(targets: readonly OpenTarget[], records: readonly Listed[]
   const endings = new Uint8Array(ENDING_MASK + 1);
   for (const { key } of targets) endings[key & ENDING_MASK] = 1;
   return records.filter(({ runs: { keys } }) => {
-    for (let run = 0; run < keys.length; run++) if (endings[(keys[run] ?? 0) & ENDING_MASK] === 1) return true;
+    for (const key of keys) if (endings[key & ENDING_MASK] === 1) return true;
     return false;
   });
 }
