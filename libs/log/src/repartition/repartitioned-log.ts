@@ -316,7 +316,12 @@ export class RepartitionedLog implements Log {
     onDifference?: (difference: TopicDifference) => void,
   ): Promise<readonly TopicMismatch[]> {
     const map = await this.#mapInUse();
-    if (map === undefined) return this.#log.checkTopics(topics, onDifference);
+    if (map === undefined) {
+      const found = await this.#log.checkTopics(topics, onDifference);
+      // Another process may have created the log meanwhile, whose small topics then have a single partition.
+      const isNew = found.some(({ setting }) => setting === 'partitions') && (await this.#mapInUse()) !== undefined;
+      return isNew ? this.checkTopics(topics, onDifference) : found;
+    }
     const { layout } = map;
     const known = new Set([layout, ...layout.past].map(({ partitions }) => partitions));
     const unknown = topics.find(({ name, partitions }) => this.#topics.has(name) && !known.has(partitions));

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { topicSettings } from '@tandem/log';
+import { type TopicMismatch, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 
 import { withActiveLayout } from '../../src/setup/active-layout.ts';
@@ -29,4 +29,15 @@ test.each([
   ['a log that has only had silences', TOPICS.filter(({ name }) => name === topic('silences'))],
 ])('%s keeps the same number in all', async (_, existing) => {
   expect(await partitionsAfter(existing)).toBe(176);
+});
+
+test('topics that another process creates during a check are found to fit', async () => {
+  const storage = new MemoryLogStorage();
+  class Overtaken extends MemoryLog {
+    override async checkTopics(topics: typeof TOPICS): Promise<readonly TopicMismatch[]> {
+      await withActiveLayout(new MemoryLog(storage), ON_KAFKA).createTopics(TOPICS);
+      return super.checkTopics(topics);
+    }
+  }
+  expect(await withActiveLayout(new Overtaken(storage), ON_KAFKA).checkTopics(TOPICS)).toEqual([]);
 });
