@@ -108,12 +108,8 @@ test('shows what the running services know: merged tenants, and the answer of a 
 test('passes a lone alerts service until its pages fail', async () => {
   target.answer = () => ({ status: 403, body: 'revoked' });
   const receivers = [{ name: 'pager', webhook_configs: [{ url: target.url }] }];
-  await writeFile(
-    join(folder.path, 'routes.yml'),
-    JSON.stringify({ route: { receiver: 'pager', group_wait: '0s' }, receivers }),
-  );
-  const config = 'web: { listen_address: "127.0.0.1:0" }\nalerts: { config_file: routes.yml }';
-  const tandem = await start('alerts', config);
+  const tandem = await start('alerts', JSON.stringify({ route: { receiver: 'pager', group_wait: '0s' }, receivers }));
+  const config = 'web: { listen_address: "127.0.0.1:0" }';
   await untilDiagnosed(async () => {
     expect(await runDoctor(folder.path, config)).toMatchObject({ code: 0, states: { log: 'ok' } });
   });
