@@ -9,7 +9,7 @@ const ROLLOUT_MS = 60_000;
 const REPLICA_AWAY_MS = 40_000;
 const BETWEEN_REPLICAS_MS = 30_000;
 
-/** Resolves when the last thing has been done to the installation. */
+/** Resolves after the event's last step, such as starting a replica again. */
 export type Happening = (clusters: Clusters, programs: readonly Program[]) => Promise<void> | void;
 
 const killElected: Happening = (clusters) => clusters.control('kill', 0, Date.now());
@@ -48,7 +48,7 @@ const REPAIRS = [
   { damage: 'pods-fail', repair: 'pods-recover' },
 ] as const;
 
-/** Lists the events of the one large pair. A repair needs its damage, and any damage is repaired before the next event. */
+/** Lists the large pair's events. It adds the failure before each recovery, and the recovery before the next event. */
 export function eventsOfPair(chosen: readonly EventId[]): readonly EventId[] {
   const wanted = new Set<EventId>(chosen.filter((id) => id !== 'many-die'));
   const last = EVENT_IDS.findLast((id) => wanted.has(id));

@@ -99,7 +99,7 @@ function faultOf({ timestampMs, stale }: ProbeSample, pod: Pod, history: History
   return timestampMs - history.newestMs < leastStepMs ? 'doubles' : undefined;
 }
 
-/** Returns how much of the pod's last uptime lies between its newest sample and a later time. */
+/** Returns for how long the pod has been up without a sample at the store, as of a given time. */
 function unseenMs(pod: Pod, { newestMs }: History, atMs: number): number {
   const uptime = pod.lastUptime(atMs);
   return uptime === undefined ? 0 : Math.min(atMs, uptime.toMs) - Math.max(newestMs, uptime.fromMs);

@@ -57,7 +57,7 @@ export class Replica {
       for (; loop.nextMs <= nowMs && loop.nextMs < loop.pod.endMs; loop.nextMs += intervalMs) {
         if (loop.nextMs >= this.#runsFromMs) this.#scrape(loop, nowMs);
       }
-      // The stale markers of a target that has gone are dated at its missed scrape, and sent an interval later.
+      // Prometheus stamps a removed target's stale markers with its next scrape time, and sends them an interval later.
       if (loop.nextMs + intervalMs <= nowMs) this.#end(loop, nowMs);
     }
     for (const shard of shards) shard.flush(nowMs, deadlineMs);

@@ -18,7 +18,7 @@ export interface RunOptions {
 
 const TICK_MS = 50;
 const HEALTHY_SECONDS = 60;
-/** A program whose store is still behind this long after an event's last step is given up. */
+/** The benchmark stops measuring a program whose store is still behind this long after an event's last step. */
 const RECOVERY_MS = 300_000;
 
 /** Sends all programs the same requests, and lets the events happen to them one after another. */

@@ -23,7 +23,7 @@ export interface FlushedAlert extends Alert {
   readonly fingerprint: string;
   /** Whether the alert was resolved at the time of the flush. */
   readonly resolved: boolean;
-  /** Whether its end has passed although it is not resolved, because a repetition may have gone unheard. */
+  /** Whether the alert has expired, but Tandem does not resolve it because it may have missed the sender's next post. */
   readonly isInDoubt?: boolean;
 }
 

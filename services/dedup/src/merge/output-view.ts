@@ -214,7 +214,7 @@ export class OutputView {
     return this.#describe(key, this.kindsOf(key, cohort));
   }
 
-  /** Sums up all series of a target, as if they were one cohort. They have no order, so the newest epoch counts. */
+  /** Describes all series of a target together. It reports their newest epoch, because a takeover may reorder them. */
   describeTarget(key: number): Emitted {
     const kinds = this.targets.kindsOf(this.recent(key));
     const epochOf = (row: number): number => this.sources.get(this.table.source(row))?.epoch ?? 0;

@@ -10,7 +10,7 @@ export class PassedRecords {
     if (pair !== undefined && reason === undefined) this.#byOffset.set(sourceOffset, { samples, receivedAtMs });
   }
 
-  /** The time is compared too, because output that was carried over names the offsets of another partition. */
+  /** Dedup also compares the time of arrival, because a record copied from another partition has that one's offset. */
   has({ record, headers }: ReplicaRecord): boolean {
     const output = this.#byOffset.get(record.offset);
     return output?.samples === headers.samples && output.receivedAtMs === headers.receivedAtMs;

@@ -11,7 +11,7 @@ import { isBehind, isFarBelow, Values } from './values.ts';
 
 /** A request may take this long even where its timestamps do not show it. */
 const LATENCY_MS = 5000;
-/** The replicas count different things if this share of their counters are further apart than clocks explain. */
+/** If over this share of counters differ by more than clock skew explains, each replica scrapes another process. */
 const APART_SHARE = 0.1;
 /** A series of unknown type counts as a counter if it never falls, and rises this often in each copy. */
 const RISES = 2;

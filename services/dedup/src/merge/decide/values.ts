@@ -83,7 +83,7 @@ export function isFarBelow(low: Values, high: Values): boolean {
   return !mayBeReset && high.least > low.most + slack;
 }
 
-/** A counter is behind if it would fall without a reset, or would go back to before a reset that the source has shown. */
+/** Checks whether the new replica read a counter before the source did, so that the store would see a false reset. */
 export function isBehind(old: Values, fresh: Values): boolean {
   const pace = Math.max(old.pace, fresh.pace);
   const explained = pace * (fresh.untilMs - old.untilMs + CLOCKS_APART_MS);
