@@ -174,6 +174,21 @@ describe('the audit beside dedup', () => {
     expect((await site.pairs()).auditOf(PROD)).toMatchObject({ faults: 1, examples: [{ fromMs: T0 + 585_000 }] });
   });
 
+  test('gives way to a busy dedup after an election, and still finds the gap', async () => {
+    const site = await new Site(HOLE).start({ audit_budget: 0 });
+    site.cpu.recordMs = 50;
+    await site.runUntil(11);
+    site.epoch = 2;
+    await site.log.log.append([electionOutput({ electedAtMs: T0 + 630_000, previousReplica: 'b' })]);
+    for (let minute = 12; minute <= 35; minute++) {
+      const beforeMs = site.cpu.auditMs;
+      site.cpu.usedMs += 20_000;
+      await site.runUntil(minute);
+      expect(site.cpu.auditMs - beforeMs).toBeLessThan(3000);
+    }
+    expect((await site.pairs()).auditOf(PROD)).toMatchObject({ faults: 1 });
+  });
+
   test('finds a gap again if it could not store it', async () => {
     const site = await (await new Site(HOLE).start()).runUntil(12);
     site.isLogDown = true;

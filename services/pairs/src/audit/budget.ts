@@ -2,7 +2,9 @@
 const ADVANCE_MS = 100;
 /** The audits of elections may overdraw the budget by this much. */
 const MAX_DEBT_MS = 120_000;
-/** One round borrows at most this much, because the stream needs the CPU most just after an election. */
+/** A process is busy if it has used this much since the last round, which is a tenth of a core. */
+const BUSY_MS = 6000;
+/** In a busy process one round borrows at most this much, because dedup needs the CPU most just after an election. */
 const ROUND_LOAN_MS = 2000;
 const MAX_CREDIT_MS = 600_000;
 
@@ -16,12 +18,15 @@ export class Budget {
   #isSpending = false;
   /** The credit at which the current round has borrowed enough. */
   #floorMs = 0;
+  /** The CPU time of the process at the end of the last round. */
+  #restedAtMs: number;
 
   /** `cpuMs` returns the CPU time of the process so far. */
   constructor(cpuMs: () => number, share: () => number) {
     this.#cpuMs = cpuMs;
     this.#share = share;
     this.#readMs = cpuMs();
+    this.#restedAtMs = this.#readMs;
   }
 
   get creditMs(): number {
@@ -59,13 +64,15 @@ export class Budget {
    */
   async spend(work: () => Promise<void>): Promise<number> {
     const beforeMs = this.creditMs;
-    this.#floorMs = Math.max(-MAX_DEBT_MS, Math.min(0, beforeMs) - ROUND_LOAN_MS);
+    const loanMs = this.#readMs - this.#restedAtMs >= BUSY_MS ? ROUND_LOAN_MS : Infinity;
+    this.#floorMs = Math.max(-MAX_DEBT_MS, Math.min(0, beforeMs) - loanMs);
     this.#isSpending = true;
     try {
       await work();
       return beforeMs - this.creditMs;
     } finally {
       this.#settle();
+      this.#restedAtMs = this.#readMs;
       this.#isSpending = false;
     }
   }
