@@ -1,12 +1,12 @@
 import { setMaxListeners } from 'node:events';
 
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed } from '@tandem/testing';
 
 import { throughService } from '../play/drivers.ts';
 import { play, type Stored } from '../play/play.ts';
-import { secondsBetween } from '../play/queries.ts';
-import type { Loop } from '../play/senders.ts';
+import { named, secondsBetween, widestGap } from '../play/queries.ts';
+import type { Line, Loop, Pair, Replica } from '../play/senders.ts';
 import { background, phasesOf } from '../play/shapes.ts';
 import { SETTINGS } from '../support/pipeline.ts';
 
@@ -68,4 +68,35 @@ test('the whole service stores the same samples at the same times as its process
     sent.b.some((sample) => sample.series === series && sample.at === at && sample.arrivedAt < arrivedAt);
   expect(stored.some(hasWaited)).toBe(true);
   expect((await play(pair, 2)).stored).toEqual(stored);
+});
+
+/** An exporter that takes a reading every 10 s, and shows it with that time. Scrapes every 15 s skip each third one. */
+function stamped(random: Random, isDown: (replica: Replica, at: number) => boolean): Loop {
+  const line = (offset: number, at: number): Line => {
+    const readAt = Math.floor((at - offset) / 10) * 10 + offset;
+    return ['readings_total', { sensor: `s${offset}` }, 100 + readAt, readAt];
+  };
+  return {
+    labels: { job: 'sensors', instance: 'hub' },
+    every: 15,
+    phases: phasesOf(random, 15),
+    shows: (replica, at) => (isDown(replica, at) ? 'down' : [0, 3, 6].map((offset) => line(offset, at))),
+  };
+}
+
+describe.each(['Prometheus', 'vmagent'])('series with timestamps of their own, sent by %s,', (sender) => {
+  test.each<[string, Partial<Pair>, failsUntil: number]>([
+    ['dies', { stops: { a: [150, Infinity] } }, 0],
+    ['restarts', { stops: { a: [150, 155] } }, 0],
+    ['is away for 25 s', { stops: { a: [150, 175] } }, 0],
+    ['cannot scrape them for a while', {}, 200],
+  ])('do not wait once the trouble is over, if the elected replica %s', async (_, event, failsUntil) => {
+    for (const seed of SEEDS.slice(0, 3)) {
+      const loop = stamped(new Random(seed), (replica, at) => replica === 'a' && at > 150 && at < failsUntil);
+      const pair = { seconds: 340, loops: [...background(), loop], isVmagent: sender === 'vmagent', ...event };
+      const readings = named((await play(pair)).stored, 'readings_total');
+      expect(widestGap(readings)).toBeLessThanOrEqual(40);
+      expect({ seed, late: readings.filter(({ at, arrivedAt }) => arrivedAt - at > 45) }).toEqual({ seed, late: [] });
+    }
+  });
 });

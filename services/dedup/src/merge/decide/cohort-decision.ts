@@ -61,7 +61,7 @@ export class CohortDecision {
     this.#cohort = cohort;
     this.#neighbours = neighbours;
     this.#known = moment.view.describe(key, cohort);
-    this.#emitted = withShownPace(this.#known, cohort.copies);
+    this.#emitted = withShownPace(this.#known, cohort.copies, moment.view.scrapeIntervalMs(key));
     this.#writer = new CohortWriter(moment, emission, key, cohort, this.#known);
   }
 
@@ -208,8 +208,9 @@ export class CohortDecision {
   }
 
   #describe(): void {
-    this.#known = this.#session.moment.view.describe(this.#key, this.#cohort);
-    this.#emitted = withShownPace(this.#known, this.#cohort.copies);
+    const { view } = this.#session.moment;
+    this.#known = view.describe(this.#key, this.#cohort);
+    this.#emitted = withShownPace(this.#known, this.#cohort.copies, view.scrapeIntervalMs(this.#key));
   }
 
   #take({ replica, scrape, reason }: Choice): 'wait' | undefined {

@@ -3,20 +3,29 @@ import { SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series';
 
 import { type Emitted, medianOf } from '../output-view.ts';
 import type { Copies } from '../sent/cohorts.ts';
+import { BEAT_MS } from '../waits.ts';
 
 /** Another replica's scrape fits even if jitter puts it this share of an interval too late. */
 export const JITTER = 0.03;
 /** cAdvisor's timestamps are up to this many of their usual distances apart. */
 export const USUAL_SPREAD = 3;
 
-/** Completes what the output shows of a cohort's pace with the replicas' own scrapes, which go further back. */
-export function withShownPace(emitted: Emitted, copies: Copies): Emitted {
+/**
+ * Completes what the output shows of a cohort's pace with the replicas' own scrapes, which go further back.
+ *
+ * @param scrapeMs the interval of its target's `up`, or NaN
+ */
+export function withShownPace(emitted: Emitted, copies: Copies, scrapeMs: number): Emitted {
   const steps = distancesTo('data', copies);
   // Where both replicas keep missing scrapes, most distances are multiples of the interval.
   const shortestMs = steps.reduce((least, stepMs) => Math.min(least, stepMs), Infinity);
   const isMultiple = (stepMs: number): boolean =>
     Math.abs(stepMs / shortestMs - Math.round(stepMs / shortestMs)) < 2 * JITTER;
   const offBeat = steps.filter((stepMs) => !isMultiple(stepMs)).length;
+  // If an exporter stamps a reading every 10 s, scrapes every 15 s show distances of 10 s and 20 s, and miss nothing.
+  const isFaster = scrapeMs > shortestMs && scrapeMs < 2 * shortestMs && !isMultiple(scrapeMs);
+  if (isFaster && steps.some((stepMs) => Math.abs(stepMs - 2 * shortestMs) < BEAT_MS))
+    return { ...emitted, isSteady: false, intervalMs: scrapeMs };
   // A restart or a reload gives a target another phase, which is one odd distance on each replica.
   const isSteady = emitted.isSteady && offBeat <= Math.min(copies.size, steps.length / 3);
   if (emitted.intervalMs > 0) return { ...emitted, isSteady };
