@@ -53,6 +53,15 @@ export function progressOf({ replicas }: Situation, name: string): Progress | un
   return replicas.find(({ replica }) => replica === name);
 }
 
+/**
+ * Returns the time by which the elected replica's series are judged: its own, unless it is silent. After an outage of
+ * Tandem, a standby's backlog may just have come first.
+ */
+export function electedClockMs(situation: Situation): number {
+  const { reachedMs = -Infinity, silentMs = 0 } = progressOf(situation, situation.elected) ?? {};
+  return silentMs > SILENCE_MS ? situation.clockMs : reachedMs;
+}
+
 /** Returns the time after which a series that has not continued is overdue. */
 export function dueMs(seenMs: number, intervalMs: number): number {
   return seenMs + (intervalMs || 0) + QUEUES_APART_MS;

@@ -122,6 +122,15 @@ test.each<[string, Partial<Fleet>, number]>([
   expect(peakOf('merge_held_samples')).toBeLessThan(12 * SERIES);
 });
 
+test.each(['a', 'b'])('after an outage, dedup holds no sample if the backlog of %s comes faster', async (faster) => {
+  // No request arrives from 100 s to 200 s. The faster replica has caught up at 220 s, and the other at 278 s.
+  const arrival = (replica: string, at: number): number =>
+    at < 100 ? at : Math.max(at, replica === faster ? 200 + (at - 100) / 6 : 207 + (at - 100) / 2.5);
+  const { delivery, peakOf } = await costOf({ ...HEALTHY, arrival });
+  expect(delivery).toEqual(WHOLE);
+  expect(peakOf('merge_held_samples')).toBe(0);
+});
+
 test('a restart reads the log as often for six clusters as for one', async () => {
   const one = await costOf(HEALTHY, {}, [EVENT_AT]);
   const six = await costOf({ ...HEALTHY, clusters: 6, pods: 10, series: 20, batch: 40 }, {}, [EVENT_AT]);

@@ -7,7 +7,7 @@ import type { Evidence } from '../evidence/evidence.ts';
 import type { Moment } from '../moment.ts';
 import { medianOf, type OutputView } from '../output-view.ts';
 import type { Stock } from '../sent/inventory.ts';
-import { dueMs, progressOf } from '../situation.ts';
+import { dueMs, electedClockMs, progressOf } from '../situation.ts';
 import { REMOVAL_INTERVALS } from '../waits.ts';
 
 /** A standby's scrape counts as its current one for this long, which covers the waits of the table. */
@@ -71,9 +71,11 @@ function addScrape({ keys }: Due, key: number, { sent, run }: Stock, { open, vie
  */
 function hasOverdueSeries(target: EmittedTarget, view: OutputView): boolean {
   const { table, targets, situation } = view;
-  const { clockMs } = situation;
+  const clockMs = electedClockMs(situation);
   if (clockMs < target.watchFromMs) return false;
-  let watchFromMs = (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) + QUEUES_APART_MS;
+  // That clock goes back if a silent replica returns with a backlog, so what it shows until then is not kept.
+  const isOwnClock = clockMs === progressOf(situation, situation.elected)?.reachedMs;
+  let watchFromMs = isOwnClock ? clockMs + QUEUES_APART_MS : -Infinity;
   let sharedMs: number | undefined;
   let isOverdue = false;
   target.isSilent = target.hasData;

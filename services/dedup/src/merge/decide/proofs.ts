@@ -3,8 +3,8 @@ import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 
 import { JITTER, USUAL_SPREAD } from '../evidence/pace.ts';
 import type { Copies, Scrape } from '../sent/cohorts.ts';
-import { dueMs, progressOf } from '../situation.ts';
-import { REMOVAL_INTERVALS, SILENCE_MS } from '../waits.ts';
+import { dueMs, electedClockMs } from '../situation.ts';
+import { REMOVAL_INTERVALS } from '../waits.ts';
 import type { Facts, Offer } from './offers.ts';
 
 /** Leaves out the offers of the standbys that do not show that the elected replica lacks anything. */
@@ -18,10 +18,7 @@ function isProven(facts: Facts, offer: Offer): boolean {
   if (elected === undefined) {
     if (signs.isAway && signs.report !== 'removed') return situation.clockMs > seenMs + intervalMs;
     if (signs.report === 'failing') return hasTwoInside(facts, offer);
-    // After an outage of Tandem, the standby's backlog may just have come first.
-    const { reachedMs = -Infinity, silentMs = 0 } = progressOf(situation, situation.elected) ?? {};
-    const isOverdue =
-      (silentMs > SILENCE_MS ? situation.clockMs : reachedMs) > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
+    const isOverdue = electedClockMs(situation) > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
     return (
       intervalMs > 0 &&
       isOverdue &&

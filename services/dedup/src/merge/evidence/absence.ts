@@ -41,7 +41,8 @@ export function isElectedAway(view: OutputView, recent: RecentRecords): boolean 
   const all = recent.since(nowMs - RECENT_MS);
   const arrivals = all.every(({ isGuest }) => isGuest) ? all : all.filter(({ isGuest }) => !isGuest);
   const cadence = cadenceOf(arrivals, elected);
-  const isBehind = mayLag && leadMs > DELIVERY_MS + cadence.electedMs && !followsOutage(arrivals, nowMs, cadence);
+  const isBehind =
+    mayLag && leadMs > DELIVERY_MS + cadence.electedMs && !isCatchingUp(arrivals, view.situation, cadence);
   // A slow sender whose last request had only the late markers of a removed target looks behind too.
   if (isBehind && owesScrape(view, recent, own.reachedMs, cadence)) return true;
   const standbysMs = arrivals.map(({ arrivedMs }) => arrivedMs).filter((arrivedMs) => arrivedMs > heardAtMs);
@@ -79,9 +80,18 @@ function owesScrape(view: OutputView, { inventory }: RecentRecords, heardAtMs: n
 }
 
 /**
- * Checks whether all replicas were silent until less than a grace period ago, as in an outage of Tandem. Each is then
- * still sending its backlog, so the elected replica can be behind a standby without having failed.
+ * Checks whether the elected replica is behind without having failed: an outage has just ended, or its timestamps have
+ * gained on the clock in the last grace period. Merging two backlogs would cost several times as much as passing one.
  */
+function isCatchingUp(arrivals: readonly Arrival[], { elected, nowMs }: Situation, cadence: Cadence): boolean {
+  const own = arrivals.filter(({ replica }) => replica === elected);
+  const reachedMs = (atMs: number): number =>
+    own.reduce((most, { arrivedMs, newestMs }) => (arrivedMs <= atMs ? Math.max(most, newestMs) : most), -Infinity);
+  const gainedMs = reachedMs(nowMs) - reachedMs(nowMs - SILENCE_MS) - SILENCE_MS;
+  return gainedMs > cadence.electedMs || followsOutage(arrivals, nowMs, cadence);
+}
+
+/** Checks whether all replicas were silent until less than a grace period ago, as in an outage of Tandem. */
 function followsOutage(arrivals: readonly Arrival[], nowMs: number, { standbyMs }: Cadence): boolean {
   const timesMs = [nowMs - RECENT_MS, ...arrivals.map(({ arrivedMs }) => arrivedMs)];
   const isOutage = (pauseMs: number): boolean => pauseMs > SILENCE_MS && !(pauseMs <= UNUSUAL * standbyMs);
