@@ -57,8 +57,8 @@ export class Replica {
       for (; loop.nextMs <= nowMs && loop.nextMs < loop.pod.endMs; loop.nextMs += intervalMs) {
         if (loop.nextMs >= this.#runsFromMs) this.#scrape(loop, nowMs);
       }
-      // Prometheus stamps a removed target's stale markers with its next scrape time, and sends them an interval later.
-      if (loop.nextMs + intervalMs <= nowMs) this.#end(loop, nowMs);
+      // Prometheus stamps a removed target's stale markers with its next scrape time, and sends them 1.1 intervals later.
+      if (loop.nextMs + 1.1 * intervalMs <= nowMs) this.#end(loop, nowMs);
     }
     for (const shard of shards) shard.flush(nowMs, deadlineMs);
   }

@@ -6,7 +6,7 @@ import { createMetrics } from '@tandem/runtime/telemetry';
 
 import { MERGE_LIMITS } from '../../src/merge-budget.ts';
 import type { MergeLimits } from '../../src/settings/settings.ts';
-import { type Delivery, deliveryOf, type Fleet, fleetRecords } from '../play/fleet.ts';
+import { type Delivery, deliveryOf, type Fleet, fleetRecords, markersIn } from '../play/fleet.ts';
 import { createInstance, SETTINGS, T0, TOPICS, waitFor } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
@@ -46,6 +46,8 @@ interface Cost {
   readonly rereadSeconds: number;
   /** The greatest value of each metric. */
   readonly peakOf: (metric: string) => number;
+  /** How many stale markers have waited, and how many the store has got. */
+  readonly markers: { readonly held: number; readonly stored: number };
   /** The most samples that one tick or record has emitted after they had waited. */
   readonly burst: number;
   readonly degraded: readonly string[];
@@ -82,9 +84,11 @@ async function costOf(
   }
   const peakOf = (metric: string): number =>
     Math.max(...pages.map((page) => Number(new RegExp(`^tandem_dedup_${metric} (.*)`, 'mu').exec(page)?.[1])));
+  const held = Number(/fill_stale_markers_total\{verdict="held"\} (.*)/u.exec(pages.at(-1) ?? '')?.[1] ?? 0);
+  const markers = { held, stored: markersIn(storage) };
   const bytesPerSecond = between(100, 160).reduce((sum, { value }) => sum + (value?.length ?? 0), 0) / 60;
   const rereadSeconds = peakOf('reread_bytes_total') / bytesPerSecond;
-  return { delivery: deliveryOf(storage, fleet), rereadSeconds, peakOf, burst: burstOf(storage), degraded };
+  return { delivery: deliveryOf(storage, fleet), rereadSeconds, peakOf, markers, burst: burstOf(storage), degraded };
 }
 
 function burstOf(storage: SimulatedStorage): number {
@@ -129,6 +133,25 @@ test.each(['a', 'b'])('after an outage, dedup holds no sample if the backlog of 
   const { delivery, peakOf } = await costOf({ ...HEALTHY, arrival });
   expect(delivery).toEqual(WHOLE);
   expect(peakOf('merge_held_samples')).toBe(0);
+});
+
+describe('stale markers that come through other queues than their `up`', () => {
+  const busy = { ...HEALTHY, seconds: 268, pods: 150, series: 8, batch: 16, shards: 2 };
+
+  test('are rarely held if their pods were removed', async () => {
+    const fate: Fleet['fate'] = (_, pod, at) => (pod % 5 === 0 && at > EVENT_AT ? 'absent' : 'scraped');
+    const { delivery, markers } = await costOf({ ...busy, fate });
+    expect(delivery).toEqual({ ...WHOLE, current: 960 });
+    expect(markers.held).toBeLessThan(markers.stored / 10);
+  });
+
+  test('are all left out if only the elected replica has run into its timeout', async () => {
+    const fate: Fleet['fate'] = (replica, pod, at) =>
+      replica === 'a' && pod % 5 === 0 && at > EVENT_AT ? 'timed-out' : 'scraped';
+    const { delivery, markers } = await costOf({ ...busy, fate });
+    expect(delivery).toEqual(WHOLE);
+    expect(markers.stored).toBe(0);
+  });
 });
 
 test('a restart reads the log as often for six clusters as for one', async () => {

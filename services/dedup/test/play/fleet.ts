@@ -10,8 +10,8 @@ import type { Replica } from './senders.ts';
 
 export const EVERY = 15;
 
-/** A scrape can fail, or not happen because its replica is `stopped` or the pod is `absent`. */
-export type Fate = 'scraped' | 'failed' | 'stopped' | 'absent';
+/** A scrape can fail or time out, or not happen because its replica is `stopped` or the pod is `absent`. */
+export type Fate = 'scraped' | 'failed' | 'timed-out' | 'stopped' | 'absent';
 
 export interface Fleet {
   readonly seconds: number;
@@ -31,6 +31,8 @@ export interface Fleet {
 type Template = Uint8Array;
 type Queued = readonly [Template, at: number, value: number | 'stale'];
 
+/** A timeout is at most the interval. Prometheus waits a tenth longer before it ends a removed pod. */
+const WRITE_DELAYS: Partial<Record<Fate, number>> = { 'timed-out': EVERY - 0.001, absent: 1.1 * EVERY };
 const STALE_MARKER = 0x7ff0000000000002n;
 
 /** Returns the records of all replicas in the order of their arrival. Replica a sends first, and so is elected. */
@@ -40,27 +42,40 @@ export function fleetRecords(fleet: Fleet): readonly TestRecord[] {
   return all.toSorted((x, y) => x.timestampMs - y.timestampMs);
 }
 
-function* recordsOf(fleet: Fleet, cluster: string, replica: Replica): Generator<TestRecord> {
+/** One turn of a pod's scrape loop, and the time at which its samples reach the queues. */
+interface Turn {
+  readonly pod: number;
+  readonly at: number;
+  readonly writtenAt: number;
+  readonly fate: Fate;
+  readonly before: Fate;
+}
+
+function turnsOf(fleet: Fleet, replica: Replica): readonly Turn[] {
   const random = new Random(replica === 'a' ? 1 : 2);
+  const turns: Turn[] = [];
+  for (let pod = 0; pod < fleet.pods; pod++) {
+    const phase = random.between(0, 1000 * EVERY - 1) / 1000;
+    let before: Fate = 'absent';
+    for (let at = phase + (replica === 'a' ? 0 : 5); at < fleet.seconds; at += EVERY) {
+      const fate = fleet.fate(replica, pod, at);
+      turns.push({ pod, at, writtenAt: at + (WRITE_DELAYS[fate] ?? 0), fate, before });
+      before = fate;
+    }
+  }
+  return turns.toSorted((x, y) => x.writtenAt - y.writtenAt);
+}
+
+function* recordsOf(fleet: Fleet, cluster: string, replica: Replica): Generator<TestRecord> {
   const queues = Array.from({ length: fleet.shards }, (): Queued[] => []);
-  const pods = Array.from({ length: fleet.pods }, (_, pod) => ({
-    pod,
-    phase: random.between(0, 1000 * EVERY - 1) / 1000,
-    templates: templatesOf(fleet, cluster, replica, pod),
-    before: 'absent' as Fate,
-  })).toSorted((x, y) => x.phase - y.phase);
-  for (let round = replica === 'a' ? 0 : 5; round < fleet.seconds; round += EVERY) {
-    for (const loop of pods.filter(({ phase }) => round + phase < fleet.seconds)) {
-      const at = round + loop.phase;
-      const fate = fleet.fate(replica, loop.pod, at);
-      if (fate === 'stopped') for (const queue of queues) queue.length = 0;
-      for (const [index, template] of loop.templates.entries()) {
-        const value = index === fleet.series - 1 ? upOf(fate, loop.before) : valueOf(fate, loop.before, index, at);
-        const queue = queues[(index + loop.pod) % fleet.shards] ?? [];
-        if (value === undefined || queue.push([template, at, value]) < fleet.batch) continue;
-        yield ingested(bodyOf(queue.splice(0)), fleet.arrival?.(replica, at) ?? at, { cluster, replica });
-      }
-      loop.before = fate;
+  const templates = Array.from({ length: fleet.pods }, (_, pod) => templatesOf(fleet, cluster, replica, pod));
+  for (const { pod, at, writtenAt, fate, before } of turnsOf(fleet, replica)) {
+    if (fate === 'stopped') for (const queue of queues) queue.length = 0;
+    for (const [index, template] of templates[pod]?.entries() ?? []) {
+      const value = index === fleet.series - 1 ? upOf(fate, before) : valueOf(fate, before, index, at);
+      const queue = queues[(index + pod) % fleet.shards] ?? [];
+      if (value === undefined || queue.push([template, at, value]) < fleet.batch) continue;
+      yield ingested(bodyOf(queue.splice(0)), fleet.arrival?.(replica, writtenAt) ?? writtenAt, { cluster, replica });
     }
   }
 }
@@ -72,7 +87,7 @@ function valueOf(fate: Fate, before: Fate, index: number, at: number): Queued[2]
 }
 
 function upOf(fate: Fate, before: Fate): Queued[2] | undefined {
-  if (fate === 'scraped' || fate === 'failed') return Number(fate === 'scraped');
+  if (fate !== 'absent' && fate !== 'stopped') return Number(fate === 'scraped');
   return fate === 'absent' && (before === 'scraped' || before === 'failed') ? 'stale' : undefined;
 }
 
@@ -114,7 +129,7 @@ export function deliveryOf(storage: SimulatedStorage, { seconds }: Fleet): Deliv
   const newest = new Map<number, { at: number; hasEnded: boolean }>();
   let gaps = 0;
   let doubles = 0;
-  const advance = (high: number, low: number, timestampMs: number, { stale }: { stale: boolean }): boolean => {
+  const advance: Advance = (high, low, timestampMs, { stale }) => {
     const last = entryOf(newest, (high >> 12) * 2 ** 32 + low, () => ({ at: -Infinity, hasEnded: true }));
     const at = (timestampMs - T0) / 1000;
     const isRunning = !stale && !last.hasEnded;
@@ -124,12 +139,28 @@ export function deliveryOf(storage: SimulatedStorage, { seconds }: Fleet): Deliv
     last.hasEnded = stale;
     return true;
   };
+  readOutput(storage, advance);
+  const current = [...newest.values()].filter(({ at, hasEnded }) => !hasEnded && at > seconds - 3 * EVERY).length;
+  return { gaps, doubles, current };
+}
+
+/** Counts the stale markers that a store has got. */
+export function markersIn(storage: SimulatedStorage): number {
+  let markers = 0;
+  readOutput(storage, (_high, _low, _timestampMs, { stale }) => {
+    markers += Number(stale);
+    return true;
+  });
+  return markers;
+}
+
+type Advance = (high: number, low: number, timestampMs: number, sample: { stale: boolean }) => boolean;
+
+function readOutput(storage: SimulatedStorage, advance: Advance): void {
   for (const { value } of storage.records(TOPICS.deduped)) {
     if (value === null) continue;
     const body = decompress(value, 10_000_000);
     const read = body.ok ? observe('v1', body.data, { replicaLabel: null, series: { advance } }) : body;
     if (!read.ok) throw new Error('dedup wrote an unreadable record');
   }
-  const current = [...newest.values()].filter(({ at, hasEnded }) => !hasEnded && at > seconds - 3 * EVERY).length;
-  return { gaps, doubles, current };
 }

@@ -4,6 +4,7 @@ import { describesScrapes, isUpKey, type TargetRuns, upKeyOf } from '@tandem/rem
 import type { BodySamples } from '../../output/body-samples.ts';
 import type { HoldReason, SampleGate } from '../../output/repeat-tracker.ts';
 import { NOTHING_HELD } from '../../output/watermark.ts';
+import { showsRemoval } from '../evidence/removal.ts';
 import { Reports } from '../evidence/reports.ts';
 import type { Report } from '../evidence/signs.ts';
 import type { Candidate, OutputView } from '../output-view.ts';
@@ -158,7 +159,7 @@ export class ElectedGate implements SampleGate {
 
   /** A stale marker passes if the rest of its scrape shows that this has not failed. */
   #judgeMarker(finding: Finding, sample: Candidate): Verdict {
-    const { row, timestampMs } = sample;
+    const { row } = sample;
     const { table, situation } = this.#view;
     const { key } = finding;
     if (!this.#canFill) return 'passes';
@@ -167,19 +168,20 @@ export class ElectedGate implements SampleGate {
     // A series with one sample that is this old would be forgotten before its marker has waited.
     if (distanceMs > RECENT_MS && table.timestampsOf(row).length === 1 && !isWaiting) return 'passes';
     if (distanceMs > HOLE_INTERVALS * table.intervalMs(row)) return isWaiting ? 'waits' : 'looked-at';
-    if (!situation.fills || describesScrapes(key) || this.#hasScrapedAt(finding, timestampMs)) {
+    if (!situation.fills || describesScrapes(key) || this.#hasScrapedAt(finding, sample)) {
       return finding.isSupplied === true ? 'waits' : 'passes';
     }
     return isWaiting ? 'waits' : 'looked-at';
   }
 
-  /** Checks whether the output or this record has data of a target at a time, or an `up` that is not 0. */
-  #hasScrapedAt(finding: Finding, timestampMs: number): boolean {
-    if (finding.scraped?.[0] !== timestampMs) finding.scraped = [timestampMs, this.#findScrape(finding, timestampMs)];
+  /** Checks whether the output or this record shows data at a marker's time, an `up` that is not 0, or a removal. */
+  #hasScrapedAt(finding: Finding, marker: Candidate): boolean {
+    const { timestampMs } = marker;
+    if (finding.scraped?.[0] !== timestampMs) finding.scraped = [timestampMs, this.#findScrape(finding, marker)];
     return finding.scraped[1];
   }
 
-  #findScrape(finding: Finding, timestampMs: number): boolean {
+  #findScrape(finding: Finding, { row, timestampMs }: Candidate): boolean {
     const { key } = finding;
     const target = this.#view.recent(key);
     const isThen = (scrapeMs: number): boolean => this.#view.isOfScrape(timestampMs, scrapeMs);
@@ -187,6 +189,9 @@ export class ElectedGate implements SampleGate {
     if ((finding.dataMs ??= this.#dataTimesOf(key)).some(isThen)) return true;
     const up = this.#sent.scrapesOf(upKeyOf(key)).find((scrape) => isThen(scrape.timestampMs));
     if (up !== undefined) return up.content !== 'zeros';
+    // An `up` that several scrapes share has shorter distances than their series.
+    const intervalMs = Math.max(this.#view.scrapeIntervalMs(key), this.#view.table.intervalMs(row));
+    if (showsRemoval(this.#sent, key, timestampMs, intervalMs)) return true;
     return ['well', 'removed'].includes(this.#reports.at(upKeyOf(key), NaN, timestampMs));
   }
 
