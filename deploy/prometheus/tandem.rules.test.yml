@@ -473,11 +473,19 @@ tests:
         values: _x11 1x20
       - series: tandem_dedup_sender_verdict{cluster="us",replica="b",verdict="ok"}
         values: 1x30
+      - series: tandem_dedup_sender_verdict{cluster="eu",verdict="replica-label-missing"}
+        values: _x11 1x20
+      - series: tandem_dedup_sender_verdict{cluster="single-agent",verdict="replica-label-missing"}
+        values: 1x30
     alert_rule_test:
       - { alertname: TandemSenderMisconfigured, eval_time: 24m, exp_alerts: [] }
       - alertname: TandemSenderMisconfigured
         eval_time: 30m
         exp_alerts:
+          - exp_labels: { severity: warning, cluster: eu, verdict: replica-label-missing }
+            exp_annotations:
+              summary: 'A sender has the verdict replica-label-missing.'
+              runbook: docs/runbook.md#tandemsendermisconfigured
           - exp_labels: { severity: warning, cluster: us, replica: a, verdict: shared }
             exp_annotations:
               summary: 'A sender has the verdict shared.'

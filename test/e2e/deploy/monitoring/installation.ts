@@ -167,6 +167,7 @@ export async function sendBadly({ urlOf }: Installation): Promise<void> {
   const mistakes = [
     {},
     { cluster: 'unnamed', replica: '' },
+    { cluster: '' },
     { cluster: 'us', replica: 'third' },
     { timestampsMs: [Date.now() + 3_600_000] },
   ];
