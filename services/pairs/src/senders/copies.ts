@@ -8,6 +8,8 @@ export interface Copy extends SampledSeries {
   readonly sender: Omit<SampledSender, 'series'>;
   /** The labels that may be external labels of its sender. */
   readonly senderLabels: ReadonlySet<string>;
+  /** The label `cluster`, if all of several scrape targets from its address have the same. */
+  readonly site: string | undefined;
 }
 
 const REPORT = z.object({
@@ -33,6 +35,8 @@ const REPORT = z.object({
 
 /** These tell series apart even if each has a request to itself. */
 const NEVER_EXTERNAL = ['__name__', 'job', 'instance', 'le', 'quantile', 'module', 'target', 'metrics_path'];
+/** Fewer scrape targets may share a label by chance. */
+const ENOUGH_TARGETS = 3;
 
 export function copiesOf(instances: readonly Instance[]): readonly Copy[] {
   const copies = new Map<string, Copy>();
@@ -61,7 +65,14 @@ function parseCopies(json: string): readonly Copy[] {
     (!NEVER_EXTERNAL.includes(name) &&
       !sender.ordinaryLabels.includes(name) &&
       series.every(({ labels }) => name in labels));
-  return series.map((one) => ({ ...one, sender, senderLabels: new Set(Object.keys(one.labels).filter(isExternal)) }));
+  const sites = new Set(series.map(({ labels }) => labels['cluster']));
+  const [site] = sites.size === 1 && series.length >= ENOUGH_TARGETS && isExternal('cluster') ? sites : [];
+  return series.map((one) => ({
+    ...one,
+    sender,
+    site,
+    senderLabels: new Set(Object.keys(one.labels).filter(isExternal)),
+  }));
 }
 
 function joined(one: Copy, other: Copy): Copy {

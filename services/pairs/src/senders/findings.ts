@@ -28,6 +28,18 @@ export function identicalFinding(copy: Copy): Finding {
   return failing(problem, { remedy, paste: externalLabels(copy, cluster) });
 }
 
+export function namesakesFinding(copies: readonly [Copy, Copy]): Finding {
+  const name = shorten(copies[0].sender.cluster ?? '');
+  const sites = copies.map(({ site = '' }) => shorten(site)).join(', ');
+  return failing(
+    `Two pairs have the name ${name}, and differ only in the label cluster (${sites}). They share one election, and nobody is paged if one of them goes silent.`,
+    {
+      remedy: 'Give each pair a name of its own. Put this into the spec of each Prometheus resource:',
+      paste: ["prometheusExternalLabelName: ''", 'externalLabels:', '  prometheus: prod-eu-$(SHARD)'].join('\n'),
+    },
+  );
+}
+
 export function loopFinding({ sender }: Copy): Finding {
   return failing(`Tandem receives its own output, as the tenant ${shorten(sender.tenant)}.`, {
     remedy: 'A url in forward.targets leads back to Tandem. Point it at your store.',

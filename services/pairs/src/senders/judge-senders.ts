@@ -4,8 +4,9 @@ import type { Finding } from '@tandem/api/common';
 import type { SampledSender } from '@tandem/ingest';
 
 import { areConcurrent, comparable, copiesOf, type Copy, isPaired, isUp } from './copies.ts';
-import { identicalFinding, loopFinding, twinsFinding } from './findings.ts';
+import { identicalFinding, loopFinding, namesakesFinding, twinsFinding } from './findings.ts';
 import { areInterleaved, areUneven } from './interleaving.ts';
+import { findNamesakes } from './namesakes.ts';
 import { findTwins, type MayHavePeer } from './twins.ts';
 
 type SenderName = Pick<SampledSender, 'tenant' | 'cluster' | 'replica'>;
@@ -47,7 +48,7 @@ export function judgeSenders(instances: readonly Instance[], mayHavePeer: MayHav
   const all = copiesOf(instances);
   const copies = all.filter(({ sender }) => !sender.isRelay);
   const tenants = [...groupBy(copies, ({ sender }) => sender.tenant).values()];
-  const mistakes = [...loops(all), ...tenants.flatMap((own) => doubles(own, mayHavePeer))];
+  const mistakes = [...loops(all), ...tenants.flatMap((own) => [...doubles(own, mayHavePeer), ...namesakes(own)])];
   const concerned = mistakes.flatMap(({ senders }) => senders);
   const explained = new Set(concerned.map(senderOf));
   const doubled = new Set(concerned.map(clusterOf));
@@ -94,6 +95,11 @@ function doubles(copies: readonly Copy[], mayHavePeer: MayHavePeer): readonly Mi
   );
   const identical = [...unpaired.values()].filter(areInterleaved).flatMap((own) => own.slice(0, 1));
   return [...twins, ...identical.map((copy) => ({ finding: identicalFinding(copy), senders: [copy.sender] }))];
+}
+
+/** @param copies those of one tenant */
+function namesakes(copies: readonly Copy[]): readonly Mistake[] {
+  return findNamesakes(copies).map((two) => ({ finding: namesakesFinding(two), senders: [two[0].sender] }));
 }
 
 /** Another Tandem may write to this one, but only this one has the very samples that it has received. */

@@ -103,6 +103,33 @@ test('a tenant with labels of its own gets an override to paste', async () => {
   ]);
 });
 
+describe('with the Operator’s labels', () => {
+  const config = 'dedup: { labels: prometheus-operator }';
+  const stack = (cluster: string, resource = 'k8s'): Server[] =>
+    ['0', '1'].map((pod) => ({
+      labels: { ...operator(pod, resource), cluster },
+      targets: nodes(cluster, 20),
+      address: cluster,
+    }));
+
+  test('two Kubernetes clusters under one name are found', async () => {
+    const said = await firstSaid(new Site([...stack('eu'), ...stack('us')], undefined, config), 57);
+    expect(said).toMatch(/^failing: .*monitoring\/k8s.*cluster \(eu, us\).*prometheusExternalLabelName/su);
+  });
+
+  const databases = nodes('db', 20).map((instance, at) => ({ instance, cluster: `db-${at % 2}` }));
+  test.each<[string, readonly Server[]]>([
+    ['two names', [...stack('eu'), ...stack('us', 'other')]],
+    ['scrape targets with a cluster label', two(operator('0'), operator('1'), { targets: databases })],
+    [
+      'a renamed cluster',
+      [...stack('eu').map((one) => ({ ...one, until: 40 })), ...stack('us').map((one) => ({ ...one, from: 45 }))],
+    ],
+  ])('nothing is said about %s', async (_name, servers) => {
+    expect(await firstSaid(new Site(servers, undefined, config), 100)).toBe('');
+  });
+});
+
 describe('with several replica labels', () => {
   const config = 'dedup: { extra_replica_labels: [rule_replica] }';
   const rulers = (label: string): Server[] =>

@@ -26,6 +26,7 @@ export interface Server {
   readonly until?: number;
   /** The values of each target's metrics. */
   readonly metrics?: Readonly<Record<string, number>>;
+  readonly address?: string;
   readonly query?: string;
   readonly headers?: Labels;
   readonly protocol?: Protocol;
@@ -86,7 +87,7 @@ export class Site {
       path,
       params: {},
       query: new URLSearchParams(query),
-      remoteAddress: '127.0.0.1',
+      remoteAddress: server.address ?? '127.0.0.1',
       headers: { ...REQUEST_HEADERS[protocol], ...headers },
       signal: new AbortController().signal,
       readBody: () => Promise.resolve({ outcome: 'read', bytes: Buffer.from(compress(encode(protocol, series))) }),
