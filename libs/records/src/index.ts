@@ -121,7 +121,8 @@ export {
 } from './headers/agent-notes.ts';
 export {
   encodeLoss,
-  encodeRetirement,
+  type ClusterEnd,
+  encodeClusterEnd,
   encodeWatermark,
   isWatermark,
   watermarkOf,

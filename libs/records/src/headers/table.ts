@@ -163,6 +163,9 @@ export const HEADER_GROUPS = {
     retired: header('retired', TEXT, '0.5.0', ['dedup', 'rollup']).means(
       'On a barrier or a repeat of the latest watermark, the `tenant/cluster` that an operator has retired.',
     ),
+    noSender: header('no-sender', TEXT, 'next', ['rollup']).means(
+      'A `tenant/cluster` that no pair calls itself by. It is on its guests, or on a repeat of the latest watermark.',
+    ),
     lostUntilMs: header('lost-until-ts', TIME, '0.5.0', ['rollup']).means(
       'On a repeat of the latest watermark, the log time before which unread records of `samples` were gone.',
     ),

@@ -19,9 +19,12 @@ export function encodeWatermark(watermarkMs: number): RecordHeaders {
   };
 }
 
-/** Returns the headers with which dedup tells rollup that an operator has retired a cluster. They repeat the watermark. */
-export function encodeRetirement(watermarkMs: number, clusterId: string): RecordHeaders {
-  return { ...encodeWatermark(watermarkMs), [HEADER.retired]: clusterId };
+/** An operator has `retired` a cluster, or dedup has found that its name has `noSender` with a replica label. */
+export type ClusterEnd = 'retired' | 'noSender';
+
+/** Returns the headers with which dedup tells rollup not to wait for a pair. They repeat the watermark. */
+export function encodeClusterEnd(watermarkMs: number, clusterId: string, end: ClusterEnd): RecordHeaders {
+  return { ...encodeWatermark(watermarkMs), [HEADER[end]]: clusterId };
 }
 
 /** Returns the headers with which dedup says that its input before a log time is gone. They repeat any watermark. */

@@ -14,6 +14,7 @@ import {
 import type { Supervisor } from '@tandem/runtime/lifecycle';
 
 import type { InstanceContext } from '../context.ts';
+import { isCluster } from '../election/cluster-state.ts';
 import type { ElectionTable, JudgedRecord } from '../election/election-table.ts';
 import { retryWhileUnavailable } from '../retry.ts';
 import { electsSpread } from '../settings/settings.ts';
@@ -92,7 +93,7 @@ export class ClusterSlots {
     if (!this.#queue.has(clusterId)) return occupied;
     const isCounted = (otherId: string): boolean =>
       this.#partitions.some(({ elected }) => elected.has(otherId)) ||
-      held.some(({ elections }) => elections?.get(otherId)?.kind === 'elected');
+      held.some(({ elections }) => isCluster(elections?.get(otherId)));
     const queued = [...this.#queue.keys()];
     const prefix = clusterIdOf(tenant, '');
     const ahead = queued.slice(0, queued.indexOf(clusterId));
@@ -160,7 +161,7 @@ export class ClusterSlots {
     this.#add(elected.get(key) ?? [], -1);
     elected.delete(key);
     const stored = record.value === null ? undefined : readCluster(record);
-    if (typeof stored !== 'object' || stored.state.kind !== 'elected') return;
+    if (typeof stored !== 'object' || !isCluster(stored.state)) return;
     const scope = stored.shards > 1 ? 'heartbeats' : 'samples';
     const counts = [countKey(stored.tenant), countKey(stored.tenant, { scope, partition })];
     elected.set(key, counts);

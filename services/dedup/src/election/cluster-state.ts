@@ -109,3 +109,8 @@ const MAX_REPLICA_BYTES = 2048;
 export function isElectable(replica: string): boolean {
   return replica.length * 3 <= MAX_REPLICA_BYTES || Buffer.byteLength(replica) <= MAX_REPLICA_BYTES;
 }
+
+/** Checks whether a name has an election and senders of its own. Only such a name counts towards `max_clusters`. */
+export function isCluster(state: ClusterState | undefined): boolean {
+  return state?.kind === 'elected' && state.own !== null;
+}

@@ -12,7 +12,7 @@ import type { ElectionSettings } from './settings.ts';
 export interface RecordInput extends ObservedRecord {
   /** This only seeds the jitter. */
   readonly clusterId: string;
-  /** Counts the tenant's other clusters. It is called only when this cluster needs a slot. */
+  /** Counts the tenant's other clusters, or for a new name of guests the other such names in its partition. */
   readonly tenantClusters: () => number;
   /** The highest epoch among the partition's forgotten clusters, which may include this one, or 0. */
   readonly forgottenEpoch: number;
@@ -84,6 +84,9 @@ export type Decision =
 
 /** Applies the election rules of SPEC.md to one record. It changes nothing but the lives of the cluster's replicas. */
 export function decide(state: ClusterState | undefined, input: RecordInput, settings: ElectionSettings): Decision {
+  const isNew = state?.kind !== 'elected' || needsSlot(state, input);
+  if (isNew && settings.maxClusters > 0 && input.tenantClusters() >= settings.maxClusters)
+    return { verdict: 'drop', reason: 'too-many-clusters', state };
   if (state?.kind !== 'elected') return firstSeen(state, input, settings);
   if (!admitRecord(state, input, settings)) return { verdict: 'drop', reason: 'too-many-replicas', state };
   if (input.replica === state.replica) return fromElected(state, input, settings);
@@ -92,6 +95,15 @@ export function decide(state: ClusterState | undefined, input: RecordInput, sett
   return succession === undefined
     ? { verdict: 'drop', reason: 'standby', ...announced(next, input, settings) }
     : { verdict: 'accept', reason: succession.reason, ...elect(next, input, succession, previousOf(next)) };
+}
+
+/**
+ * Checks whether a record makes a cluster of a name. Under a name of guests, one without `up` needs no slot, because
+ * ingest may only have failed to recognise it.
+ */
+export function needsSlot(state: ClusterState | undefined, { isGuest, upSamples = 0 }: ObservedRecord): boolean {
+  if (state?.kind === 'elected') return state.own === null && upSamples > 0;
+  return isGuest !== true || (state !== undefined && state.own !== null);
 }
 
 /** Accepts a record of the elected replica, unless it shows a fault for which a standby is elected. */
@@ -158,9 +170,6 @@ export function applyOperatorCommand(
 }
 
 function firstSeen(state: VacantState | undefined, input: RecordInput, settings: ElectionSettings): Decision {
-  if (settings.maxClusters > 0 && input.tenantClusters() >= settings.maxClusters) {
-    return { verdict: 'drop', reason: 'too-many-clusters', state };
-  }
   if (input.minTimestampMs === undefined) return { verdict: 'drop', reason: 'no-samples', state };
   const { epoch, replicas = new Replicas() } = state ?? { epoch: input.forgottenEpoch };
   const before = { epoch, fromTimestampMs: state?.fromTimestampMs, replicas, activeMs: 0, handedOverAtMs: null };

@@ -1,10 +1,11 @@
 import { ownSilentAfterMs } from './cluster-silences.ts';
-import { type ClusterState, failoverTimeoutMs, setBack, vacate } from './cluster-state.ts';
+import { type ClusterState, failoverTimeoutMs, isCluster, setBack, vacate } from './cluster-state.ts';
 import {
   applyOperatorCommand,
   type CommandResult,
   decide,
   type Decision,
+  needsSlot,
   type OperatorCommand,
   type RecordInput,
 } from './decide.ts';
@@ -135,7 +136,8 @@ export class ElectionTable {
   /** Accepts or drops a replica's record. Call `advance` first. */
   judge(record: JudgedRecord): Decision {
     const { tenant, clusterId } = record;
-    const tenantClusters = (): number => this.#slotsTaken(record);
+    const tenantClusters = (): number =>
+      needsSlot(this.get(clusterId), record) ? this.#slotsTaken(record) : this.#namesOfGuests(tenant);
     const input = { ...record, timestampMs: this.#nowMs, tenantClusters, forgottenEpoch: this.#forgottenEpoch };
     const decision = decide(this.get(clusterId), input, this.#resolveSettings(tenant, clusterId));
     if (decision.state !== undefined) this.#put({ tenant, clusterId, state: decision.state });
@@ -144,9 +146,15 @@ export class ElectionTable {
 
   /** Checks whether judging this record would take one of a limited number of slots. */
   wouldTakeSlot(record: JudgedRecord): boolean {
-    if (this.get(record.clusterId)?.kind === 'elected' || record.minTimestampMs === undefined) return false;
+    if (!needsSlot(this.get(record.clusterId), record) || record.minTimestampMs === undefined) return false;
     const { maxClusters } = this.#resolveSettings(record.tenant, record.clusterId);
     return maxClusters > 0 && this.#slotsTaken(record) < maxClusters;
+  }
+
+  /** Counts a tenant's names in this partition that have an election, but no sender of their own. */
+  #namesOfGuests(tenant: string): number {
+    const elected = [...this.#entries.values()].filter((one) => one.tenant === tenant && one.state.kind === 'elected');
+    return elected.length - this.occupied(tenant);
   }
 
   #slotsTaken({ tenant, clusterId }: JudgedRecord): number {
@@ -179,17 +187,22 @@ export class ElectionTable {
       const isQuiet = ({ heardAtMs }: { readonly heardAtMs: number }): boolean =>
         this.#nowMs - heardAtMs > Math.max(pauseMs, heldMs);
       if (!isQuiet(state.own ?? state)) return { outcome: 'not-silent', state };
-      if (!isQuiet(state)) {
-        // Its guests go on, and still need their election.
-        const { witness: _witness, ...rest } = state;
-        const left = { ...rest, own: null };
-        this.#put({ ...entry, state: left });
-        return { outcome: 'retired', state: left, effect: { kind: 'announce' } };
-      }
+      // Its guests go on, and still need their election.
+      if (!isQuiet(state)) return this.dismissSenders(clusterId);
       this.#put({ ...entry, state: vacate(state) });
     }
     this.#forget(clusterId, state.epoch);
     return { outcome: 'retired', state: undefined };
+  }
+
+  /** Notes that a cluster's own senders will not come back. Its name keeps its election. */
+  dismissSenders(clusterId: string): CommandResult {
+    const entry = this.#entries.get(clusterId);
+    if (entry?.state.kind !== 'elected') return { outcome: 'no-cluster', state: entry?.state };
+    const { witness: _witness, ...rest } = entry.state;
+    const state = { ...rest, own: null };
+    this.#put({ ...entry, state });
+    return { outcome: 'retired', state, effect: { kind: 'announce' } };
   }
 
   /** Returns the log time from which the next record makes a cluster vacant or forgets one, Unix ms, or `Infinity`. */
@@ -229,8 +242,8 @@ export class ElectionTable {
 
   #put(entry: ClusterEntry): void {
     const { tenant } = entry;
-    const before = this.#entries.get(entry.clusterId)?.state.kind === 'elected' ? 1 : 0;
-    const change = (entry.state.kind === 'elected' ? 1 : 0) - before;
+    const before = this.get(entry.clusterId);
+    const change = Number(isCluster(entry.state)) - Number(isCluster(before));
     this.#entries.set(entry.clusterId, entry);
     if (change === 0) return;
     const occupied = this.occupied(tenant) + change;

@@ -1,11 +1,13 @@
 import type { LogRecord } from '@tandem/log';
 import {
   type AgentNote,
+  type ClusterEnd,
+  clusterIdOf,
   type DedupedHeaders,
+  encodeClusterEnd,
   encodeDedupedHeaders,
   encodeDedupedNote,
   encodeLoss,
-  encodeRetirement,
   encodeWatermark,
   type MergeReason,
   type SamplesHeaders,
@@ -82,6 +84,7 @@ export function writeDeduped(
   const key = keyText(source.key);
   const headers = buildHeaders(options, source, passed);
   addAgent(state, source, passed, headers);
+  markWithoutSender(state, headers);
   moveClock(state, key, headers);
   const record = {
     topic: topics.deduped,
@@ -124,6 +127,16 @@ function addAgent(
   into.agentFromMs = agentFromMs;
   into.agentUntilMs = agentUntilMs;
   state.clockedOffset = source.offset;
+}
+
+/** If a name has only guests, the watermark has to follow those. But the rules must not take it for a cluster. */
+function markWithoutSender({ elections }: FilterState, headers: OpenHeaders): void {
+  if (headers.pair?.isGuest !== true) return;
+  const { cluster, replica } = headers.pair;
+  const clusterId = clusterIdOf(headers.tenant, cluster);
+  if (elections.get(clusterId)?.own !== null) return;
+  headers.pair = { cluster, replica };
+  headers.noSender = clusterId;
 }
 
 /** Passes a record to its clock, and adds the clock's verdict to its headers. */
@@ -206,10 +219,11 @@ export function writeWatermark(
 }
 
 /** Tells the rules that a cluster will not come back. Before the first watermark, no rule has waited for it. */
-export function writeRetirement(
+export function writeClusterEnd(
   { topics, partition, state }: OutputOptions,
   transaction: Transaction,
   clusterId: string,
+  end: ClusterEnd,
 ): void {
   const { currentMs } = state.watermark;
   if (currentMs === -Infinity) return;
@@ -218,7 +232,7 @@ export function writeRetirement(
     partition,
     key: null,
     value: null,
-    headers: encodeRetirement(currentMs, clusterId),
+    headers: encodeClusterEnd(currentMs, clusterId, end),
   });
 }
 

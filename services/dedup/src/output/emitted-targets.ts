@@ -1,5 +1,5 @@
 import { FAR_AHEAD_MS, isFarAhead, type SeriesTable } from '@tandem/prometheus/series';
-import { isUpKey, type TargetRuns } from '@tandem/remote-write';
+import { isUpKey, upKeyOf, type TargetRuns } from '@tandem/remote-write';
 
 import { type AlikeRows, alikeRows } from './alike-rows.ts';
 import type { BodySamples } from './body-samples.ts';
@@ -74,6 +74,13 @@ export class EmittedTargets {
 
   get memoryBytes(): number {
     return this.#next.byteLength;
+  }
+
+  /** Whether stale markers have ended all of them. Series with their own timestamps get none, and end with their `up`. */
+  get haveEnded(): boolean {
+    const isRunning = (key: number): boolean => this.someRow(this.all.get(key), (row) => !this.table.hasEnded(row));
+    const deciding = (key: number): number => (this.ups.has(upKeyOf(key)) ? upKeyOf(key) : key);
+    return this.ups.size > 0 && ![...this.all.keys()].some((key) => isRunning(deciding(key)));
   }
 
   open(key: number): EmittedTarget {

@@ -13,6 +13,8 @@ import {
 } from '@tandem/records';
 
 import { causeFields, clusterOutput, leaseOf, type WrittenCluster } from '../clusters/cluster-records.ts';
+import { aliveAtOf } from '../election/cluster-silences.ts';
+import { isCluster } from '../election/cluster-state.ts';
 import type { CommandResult, Decision, Election } from '../election/decide.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
 import { setsClockBack } from '../log-time.ts';
@@ -44,6 +46,10 @@ export interface ElectionFollower {
   elected(change: ClusterChange, election: Election): void;
   vacated(change: ClusterChange, epoch: number): void;
   forgotten(change: ClusterChange, epoch: number, why: Forgetting): void;
+  /** Checks whether a pair that has been silent since a log time was taken away on purpose, so that nobody misses it. */
+  hasLeft?(clusterId: string, aliveAtMs: number): boolean;
+  /** Runs when such a pair has been dismissed. */
+  left?(change: ClusterChange): void;
   /** The clusters of this partition that have no election. */
   readonly agents?: Pick<AgentKeeper, 'size' | 'look' | 'retire'>;
   /** Runs once new settings apply and all clusters are stored under them. */
@@ -111,12 +117,17 @@ export class ElectionKeeper {
 
   /** Notes that nothing has come between an offset and a log time, and stores the clusters whose silence is news. */
   listen(nowMs: number, offset: number, transaction: Transaction): void {
-    const { elections, silences, activeSettings } = this.state;
+    const { elections, silences, activeSettings, names } = this.state;
     if (!silences.advance(nowMs)) return;
     const { updateTimeoutMs, updateTimeoutJitterMs } = activeSettings.current.elections;
-    for (const { clusterId, state } of elections.entries())
-      if (silences.look(clusterId, state, updateTimeoutMs + updateTimeoutJitterMs))
-        this.store(clusterId, offset, transaction);
+    for (const { clusterId, state } of elections.entries()) {
+      if (!silences.look(clusterId, state, updateTimeoutMs + updateTimeoutJitterMs)) continue;
+      const name = names.get(clusterId);
+      const isSilent = isCluster(state) && silences.of(clusterId, state) !== undefined;
+      if (name !== undefined && isSilent && this.#follower.hasLeft?.(clusterId, aliveAtOf(state)) === true)
+        this.#dismiss({ clusterId, name, offset, transaction });
+      else this.store(clusterId, offset, transaction);
+    }
     this.#follower.agents?.look(transaction);
   }
 
@@ -190,6 +201,13 @@ export class ElectionKeeper {
     const verdicts = watches.get(clusterId)?.reports() ?? [];
     const unheardMs = silences.of(clusterId, state);
     return { ...name, state, failoverTimeoutMs, verdicts, unheardMs, ...this.#follower.stateOf(clusterId) };
+  }
+
+  #dismiss(change: ClusterChange): void {
+    this.#follower.left?.(change);
+    this.apply(change, this.state.elections.dismissSenders(change.clusterId));
+    const message = 'a silent pair is not missed, because all its targets have ended or an agent has replaced it';
+    change.transaction.afterCommit(() => this.#context.logger.info({ ...change.name }, message));
   }
 
   #vacate(change: ClusterChange, epoch: number, replica: string): void {

@@ -12,8 +12,8 @@ import { UnpairedOrder } from '../order/unpaired-order.ts';
 import {
   type FilterState,
   type OutputOptions,
+  writeClusterEnd,
   writeLoss,
-  writeRetirement,
   writeWatermark,
 } from '../output/deduped-output.ts';
 import { type OpenLedger, PartitionLedger } from '../output/ledger.ts';
@@ -88,8 +88,10 @@ export class PartitionProcessor {
       vacated: ({ clusterId }) => this.merges.get(clusterId)?.follow(undefined),
       forgotten: ({ clusterId, transaction }, _epoch, why) => {
         this.merges.forget(clusterId);
-        if (why === 'retired') writeRetirement(options, transaction, clusterId);
+        if (why === 'retired') writeClusterEnd(options, transaction, clusterId, 'retired');
       },
+      hasLeft: (clusterId, aliveAtMs) => this.#agents.hasBegunAfter(clusterId, aliveAtMs) || this.#hasEnded(clusterId),
+      left: ({ clusterId, transaction }) => writeClusterEnd(options, transaction, clusterId, 'noSender'),
       agents: this.#agents,
       configured: (record, transaction) => {
         this.shards.storeAll(record.offset, transaction);
@@ -169,7 +171,7 @@ export class PartitionProcessor {
     }
     if (barrierRecord.is(record.headers)) {
       const retired = readHeader(record.headers, 'retired');
-      if (retired !== undefined) writeRetirement(this.#options, transaction, retired);
+      if (retired !== undefined) writeClusterEnd(this.#options, transaction, retired, 'retired');
       return this.shards.barrier(record, transaction);
     }
     const decoded = decodeSamplesHeaders(record.headers);
@@ -236,12 +238,11 @@ export class PartitionProcessor {
   }
 
   /** Runs a record through its cluster's election, and hands it to the merge unless it is over a limit. */
-  #processPaired(judged: JudgedRecord, sent: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
-    const { record, headers } = sent;
+  #processPaired(judged: JudgedRecord, entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
+    const { record, headers } = entry;
     const name = { tenant: headers.tenant, cluster: headers.pair?.cluster ?? '' };
     const { clusterId } = judged;
     const decision = this.keeper.judge(judged, record, headers.receivedAtMs);
-    const entry = decision.state?.own === null ? asOwn(sent) : sent;
     const merge = decision.state?.replicas.inSlot(judged.replica) && this.#mergeOf(clusterId, name);
     // The stored state has to include how far this record's replica has come.
     if (merge !== undefined) this.merges.observe(merge, headers, transaction);
@@ -260,14 +261,13 @@ export class PartitionProcessor {
     return undefined;
   }
 
+  /** Checks whether all scrape targets of a cluster have ended with stale markers. */
+  #hasEnded(clusterId: string): boolean {
+    const key = this.merges.get(clusterId)?.state.stream.key;
+    return key !== undefined && this.state.index.targets(keyText(key)).haveEnded;
+  }
+
   #mergeOf(clusterId: string, name: ClusterName): StreamMerge {
     return this.merges.open(clusterId, () => clusterStream(name), this.state.elections.get(clusterId)?.replicas);
   }
-}
-
-/** Guests are the clock of a cluster that has nothing else, so that its alerts are held when their host falls silent. */
-function asOwn({ record, headers }: ReplicaRecord): ReplicaRecord {
-  if (headers.pair === undefined) return { record, headers };
-  const { cluster, replica } = headers.pair;
-  return { record, headers: { ...headers, pair: { cluster, replica } } };
 }

@@ -100,6 +100,12 @@ export class AgentKeeper {
     return 'retired';
   }
 
+  /** Checks whether a cluster has an agent whose first request came after a log time, Unix ms. */
+  hasBegunAfter(clusterId: string, timeMs: number): boolean {
+    const state = this.#entries.get(clusterId)?.state;
+    return state?.standing === 'sending' && state.sinceMs > timeMs;
+  }
+
   #isHome({ tenant, cluster }: ClusterName): boolean {
     return partitionOf(clusterKey(tenant, cluster), this.#options.partitions) === this.#options.partition;
   }

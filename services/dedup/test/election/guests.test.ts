@@ -136,3 +136,24 @@ describe('a name that only an exporter uses', () => {
     expect(hasOnlyGuests(outcome)).toBe(true);
   });
 });
+
+describe('with a limit of two clusters', () => {
+  /** A name that ends in `?` comes with guests. Returns the names whose samples are dropped. */
+  function dropped(names: string): readonly string[] {
+    const table = new ElectionTable({ ...DEFAULT_ELECTION_SETTINGS, maxClusters: 2 });
+    table.advance(START_MS + 10_000);
+    return names.split(' ').filter((name) => {
+      const first = (name.endsWith('?') ? guests(10) : own(10)).slice(0, 1);
+      return first.some((record) => table.judge({ ...record, clusterId: `user/${name[0]}` }).verdict === 'drop');
+    });
+  }
+
+  test.each([
+    ['guests leave both places to senders', 'x? y? a b c', ['c']],
+    ['senders leave room for guests, whose names are bounded too', 'a b x? y? z?', ['z?']],
+    ['a name of guests takes a place once it has a sender', 'x? x a b', ['b']],
+    ['a sender gets no third place under a name of guests', 'a b x? x x?', ['x']],
+  ])('%s', (_, names, expected) => {
+    expect(dropped(names)).toEqual(expected);
+  });
+});

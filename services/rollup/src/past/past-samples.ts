@@ -103,25 +103,30 @@ export class PastSamples {
 
   /** Adds a record's samples in a time range. It skips an unreadable record, which rollup has already counted. */
   add(record: Pick<LogRecord, 'headers' | 'value'>, { fromMs, toMs }: TimeRange, windows: TenantWindows): void {
-    readBody(record, this.#access.settings.maxDecodedBytes, ({ tenant, pair }, { minTimestampMs, maxTimestampMs }) => {
-      const stage = windows.stageOf(tenant);
-      stage.markSeen(minTimestampMs, maxTimestampMs);
-      if (pair !== undefined) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
-      const reader = readerInto(stage, { cluster: pair?.cluster ?? '', unreadable: () => undefined });
-      const isIn = (timeMs: number): boolean => timeMs > fromMs && timeMs <= toMs;
-      return {
-        series: (high, low, labels) => reader.series(high, low, labels),
-        sample: (series, timeMs, value) => {
-          if (isIn(timeMs)) reader.sample(series, timeMs, value);
-        },
-        stale: (series, timeMs) => {
-          if (isIn(timeMs)) reader.stale(series, timeMs);
-        },
-        histogram: (series, timeMs, message) => {
-          if (isIn(timeMs)) reader.histogram(series, timeMs, message);
-        },
-      };
-    });
+    readBody(
+      record,
+      this.#access.settings.maxDecodedBytes,
+      ({ tenant, pair, noSender }, { minTimestampMs, maxTimestampMs }) => {
+        const stage = windows.stageOf(tenant);
+        stage.markSeen(minTimestampMs, maxTimestampMs);
+        if (pair !== undefined && noSender === undefined)
+          stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
+        const reader = readerInto(stage, { cluster: pair?.cluster ?? '', unreadable: () => undefined });
+        const isIn = (timeMs: number): boolean => timeMs > fromMs && timeMs <= toMs;
+        return {
+          series: (high, low, labels) => reader.series(high, low, labels),
+          sample: (series, timeMs, value) => {
+            if (isIn(timeMs)) reader.sample(series, timeMs, value);
+          },
+          stale: (series, timeMs) => {
+            if (isIn(timeMs)) reader.stale(series, timeMs);
+          },
+          histogram: (series, timeMs, message) => {
+            if (isIn(timeMs)) reader.histogram(series, timeMs, message);
+          },
+        };
+      },
+    );
   }
 
   async #read(

@@ -66,6 +66,7 @@ export function heardAfter(heard: Heard, delivery: SampleDelivery): Heard {
 
 /**
  * Why it may be silent. An operator has said that a `retired` cluster will not come back, and dedup has taken the clock
- * of an `ended` agent. A `relieved` sender has lost series to another. Its next request makes each `expected` again.
+ * of an `ended` one, or found that it is no cluster.
+ * A `relieved` sender has lost series to another. Its next request makes each `expected` again.
  */
 export type Standing = 'expected' | 'retired' | 'ended' | 'relieved';

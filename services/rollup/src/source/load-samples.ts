@@ -53,7 +53,8 @@ export function loadRecord(
     stage.markSeen(minTimestampMs, maxTimestampMs);
     // Guests do not move the clock of the cluster that they name. They count as a sender that has no clock.
     const isOwn = pair !== undefined && pair.isGuest !== true;
-    if (isOwn) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
+    const isCluster = isOwn && headers.noSender === undefined;
+    if (isCluster) stage.clusters.markSeen(pair.cluster, minTimestampMs, maxTimestampMs);
     const ofKey = (): Heard => {
       const name = { tenant, cluster: isOwn ? pair.cluster : '' };
       const receivedAtMs = present.arrivalOf(Math.min(headers.receivedAtMs, record.timestampMs), maxTimestampMs);
@@ -67,6 +68,7 @@ export function loadRecord(
     };
     const heard = agent === undefined ? ofKey() : ofAgent({ ...headers, agent }, record, present);
     const sender = hear(heard, evaluator, losses);
+    if (headers.noSender !== undefined) sender.standing = 'ended';
     const source = { sender, oldestMs: minTimestampMs, isFill: headers.fill !== undefined };
     return timedReader({ ...source, evaluator, stage, observer, onSelected: () => selected++ });
   });
@@ -108,9 +110,12 @@ export function loadNews(
   losses?: LossFinder,
 ): boolean {
   const { senders } = evaluator;
-  const retired = record.headers[HEADER.retired];
-  if (retired !== undefined)
-    senders.end('retired', ({ kind, name }) => kind === 'pair' && clusterIdOf(name.tenant, name.cluster) === retired);
+  const endPair = (standing: 'retired' | 'ended', clusterId: string | undefined): void => {
+    if (clusterId === undefined) return;
+    senders.end(standing, ({ kind, name }) => kind === 'pair' && clusterIdOf(name.tenant, name.cluster) === clusterId);
+  };
+  endPair('retired', record.headers[HEADER.retired]);
+  endPair('ended', record.headers[HEADER.noSender]);
   const note = readDedupedNote(record.headers);
   if (note === undefined) return false;
   const { tenant, agent, agentNews } = note;

@@ -1,0 +1,87 @@
+// A value of the label `cluster` that no sender calls itself by is just a label, as in Prometheus.
+import { expect, test } from '@jest/globals';
+
+import { type Agent, Agents, type Labels, SCRAPE_INTERVAL, scraped } from './agents.ts';
+import { Pager } from './pager.ts';
+import { Stage } from './stage.ts';
+
+const PROD = { cluster: 'prod', job: 'exporter', instance: 'one' };
+const DB = { ...PROD, cluster: 'db' };
+const AGENT = { cluster: 'db', job: 'node' };
+/** Its requests keep the time of all partitions going. */
+const BYSTANDER: Agent = { scrape: (at) => [scraped(at, { cluster: 'edge' }, ['up'])] };
+
+type Series = ReturnType<typeof scraped>;
+type Show = (labels: Labels, metrics: readonly string[], isStale?: boolean) => Series;
+
+/** Both replicas scrape at 1 s, 16 s and so on. */
+function pair(requests: (at: number, show: Show) => readonly Series[]): readonly Agent[] {
+  return ['a', 'b'].map((replica) => ({
+    scrape: (at) =>
+      requests(at, (labels, ...rest) => scraped(at, { ...labels, __replica__: replica }, ...rest)).filter(
+        ({ length }) => length > 0,
+      ),
+  }));
+}
+
+/** Returns what people are told within five minutes about a rule that runs in each cluster, and one across them. */
+async function pagesOf(expr: string, senders: readonly Agent[], restartsAt?: number): Promise<readonly string[]> {
+  const pager = new Pager();
+  const interval = `${SCRAPE_INTERVAL}s`;
+  const groups = [
+    { name: 'own alerts', interval, rules: [{ alert: 'Own', expr }] },
+    { name: 'fleet', interval, rules: [{ alert: 'Across', expr }] },
+  ];
+  const { arrivals } = new Agents([...senders, BYSTANDER]);
+  const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager });
+  await stage.run(async () => {
+    await stage.passTo(restartsAt ?? 0, SCRAPE_INTERVAL);
+    if (restartsAt !== undefined) await stage.restartAt(restartsAt);
+    await stage.passTo(300, SCRAPE_INTERVAL);
+  });
+  return pager.pages.map(({ name, isFiring }) => `${name} ${isFiring ? 'fires' : 'ends'}`).toSorted();
+}
+
+const FIRED = ['Across fires', 'Own fires'];
+const SILENT = 'TandemClusterSilent fires';
+const ENDED = ['Across ends', 'Across fires', 'Own ends', 'Own fires'];
+
+/** It fires in the third minute after the last sample, which only evaluations that go on can see. */
+const MISSED = 'count_over_time(x[10m]) unless count_over_time(x[2m])';
+
+test.each<[string, readonly string[], restartsAt: number | undefined]>([
+  ['an exporter drops its series', ['x'], undefined],
+  ['a scrape target is removed', ['up', 'x'], undefined],
+  ['a scrape target is removed just before a restart', ['up', 'x'], 120],
+])('rules go on for a name, and nobody calls it silent, if %s', async (_, metrics, restartsAt) => {
+  const senders = pair((at, show) => [[...show(PROD, ['up', 'y']), ...(at > 106 ? [] : show(DB, metrics, at > 100))]]);
+  expect(await pagesOf(MISSED, senders, restartsAt)).toEqual(FIRED);
+});
+
+test('a name is silent, and keeps its alerts, if only one of its two scrape targets has ended with markers', async () => {
+  const senders = pair((at, show) => [
+    show(PROD, ['up']),
+    at > 106 ? [] : [...show(DB, ['up', 'x']), ...show({ ...DB, instance: 'two' }, ['up'], at > 100)],
+  ]);
+  expect(await pagesOf('count_over_time(x[1m])', senders)).toEqual([...FIRED, SILENT]);
+});
+
+test('rules go on for an exporter whose first series looked like those of a cluster', async () => {
+  const senders = pair((at, show) => [[...(at < 40 ? [] : show(PROD, ['up', 'y'])), ...show(DB, ['x'])]]);
+  expect(await pagesOf('x > 150 < 220', senders)).toEqual(ENDED);
+});
+
+test('an agent still pages when a pair dies that has scraped series with its name', async () => {
+  const watcher = pair((at, show) => (at > 100 ? [] : [[...show(PROD, ['up', 'y']), ...show(DB, ['y'])]]));
+  const agent: Agent = { scrape: (at) => [scraped(at, AGENT, ['up', 'x'])] };
+  expect(await pagesOf('x > 200', [...watcher, agent])).toEqual([...FIRED, SILENT]);
+});
+
+test.each([
+  ['goes on if an agent replaces its pair', 116, FIRED],
+  ['is silent if its pair dies beside an agent', 1, [SILENT]],
+])('a cluster %s', async (_, from, pages) => {
+  const old = pair((at, show) => (at > 100 ? [] : [show(DB, ['up', 'y'])]));
+  const agent: Agent = { from, scrape: (at) => [scraped(at, AGENT, ['up', 'x'])] };
+  expect(await pagesOf('x > 200', [...old, agent])).toEqual(expect.arrayContaining(pages));
+});
