@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { readFiles } from '@tandem/admin/read-files';
 import { topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { encodeDedupedHeaders } from '@tandem/records';
@@ -9,7 +10,6 @@ import { encodeCompressed } from '@tandem/remote-write';
 import { tempDir } from '@tandem/testing';
 
 import { findSavings, type SavingsRequest } from '../src/savings/find-savings.ts';
-import { readQueryFiles } from '../src/savings/read-files.ts';
 
 const END_MS = 300_000;
 let nowMs = 0;
@@ -63,7 +63,7 @@ test('a folder stands for all files below it that are not hidden', () => {
   const names = ['a.yml', 'team/b.libsonnet', '.git/c.json'];
   for (const name of ['team', '.git']) mkdirSync(join(folder.path, name));
   for (const name of names) writeFileSync(join(folder.path, name), '');
-  expect(readQueryFiles([folder.path]).map(({ name }) => name)).toEqual(
+  expect(readFiles([folder.path]).map(({ name }) => name)).toEqual(
     names.slice(0, 2).map((name) => join(folder.path, name)),
   );
 });

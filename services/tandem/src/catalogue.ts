@@ -1,6 +1,7 @@
 import { CHECK, type Host, type Operation, operation } from '@tandem/admin/operation/operation';
 import { takes } from '@tandem/admin/operation/parameters';
 import { ALERTS_OPERATIONS } from '@tandem/alerts/operations';
+import { COMPARE_OPERATIONS } from '@tandem/compare/operations';
 import { DEMO_OPERATIONS } from '@tandem/demo/operations';
 import type { DemoHost } from '@tandem/demo/tour/stage';
 import type { DoctorHost } from '@tandem/doctor';
@@ -39,6 +40,7 @@ export const OPERATIONS: readonly Operation<TandemConfig, TandemHost>[] = [
   ...FORWARD_OPERATIONS,
   ...ROLLUP_OPERATIONS,
   RULES_WHY,
+  ...COMPARE_OPERATIONS,
   ...TOPICS_OPERATIONS,
   ...DEMO_OPERATIONS,
 ];

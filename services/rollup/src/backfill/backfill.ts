@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 
 import type { Log, RecordReader } from '@tandem/log';
 import type { TimeRange } from '@tandem/promql/window';
+import type { QueryClient } from '@tandem/query-api';
 import { LOOKBACK_MS } from '@tandem/rules/groups';
 import { keyOfSeries, sealedUntil, type Span, SPAN_MS, spanAt, TOP_LEVEL } from '@tandem/rules/parts';
 import type { Window } from '@tandem/rules/reads';
@@ -12,7 +13,6 @@ import { PartIndex } from '../long-windows/part-index.ts';
 import { PartStore } from '../long-windows/part-store.ts';
 import type { SeriesLayout } from '../long-windows/series-owner.ts';
 import type { RollupSettings } from '../settings.ts';
-import type { QueryClient } from './query-client.ts';
 import { seriesText } from './query-text.ts';
 import type { Selection } from './selections.ts';
 import { SeriesPlaces } from './series-places.ts';

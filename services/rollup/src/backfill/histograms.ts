@@ -1,8 +1,7 @@
 // The query API lists the bounds of the buckets that are not empty. This file finds the layout that they came from.
 import { type Buckets, CUSTOM_BUCKETS, type FloatHistogram, hasCustomBuckets } from '@tandem/prometheus/histogram';
 import type { HistogramPoint } from '@tandem/promql/window';
-
-import type { ListedBucket, ListedHistogram } from './answer.ts';
+import type { ListedBucket, ListedHistogram } from '@tandem/query-api';
 
 export type BucketLayout = Pick<FloatHistogram, 'schema' | 'zeroThreshold' | 'customBounds'>;
 

@@ -1,6 +1,7 @@
 // Writes the PromQL that a store is asked.
 import type { Label, Matcher } from '@tandem/prometheus/series';
 import { METRIC_NAME, metricOf, parseExpression, typeOf } from '@tandem/promql/syntax';
+import { selectorText } from '@tandem/query-api';
 import type { RecordedAs } from '@tandem/rules/groups';
 import type { RecordingRule } from '@tandem/rules/planning';
 import { collectSelectors, mayRecord } from '@tandem/rules/reads';
@@ -14,16 +15,6 @@ const MARK = '__matches__';
  * with its rule's expression, so a chain of rules can reach the limit.
  */
 const MAX_QUERY_MIB = 10;
-
-type MatcherText = Pick<Matcher, 'name' | 'type' | 'value'>;
-
-export function matcherText({ name, type, value }: MatcherText): string {
-  return `${/^[A-Za-z_]\w*$/u.test(name) ? name : JSON.stringify(name)}${type}${JSON.stringify(value)}`;
-}
-
-export function selectorText(matchers: readonly MatcherText[]): string {
-  return `{${matchers.map(matcherText).join(',')}}`;
-}
 
 export function seriesText(labels: readonly Label[]): string {
   return selectorText(labels.map((label) => ({ ...label, type: '=' })));

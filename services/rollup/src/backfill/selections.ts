@@ -1,10 +1,11 @@
 import type { Matcher } from '@tandem/prometheus/series';
 import { parseExpression } from '@tandem/promql/syntax';
+import { matcherText, selectorText } from '@tandem/query-api';
 import { type Leaf, longReachOf, type PlannedGroup, type PlannedRule, type RecordedAs } from '@tandem/rules/groups';
 import type { RecordingRule } from '@tandem/rules/planning';
 import { isSubqueryMetric, mayRecord, metricsOf, type Window } from '@tandem/rules/reads';
 
-import { matcherText, outputLabelsOf, selectorText, seriesText, withRulesInlined } from './query-text.ts';
+import { outputLabelsOf, seriesText, withRulesInlined } from './query-text.ts';
 import type { Steps } from './store-reader.ts';
 
 interface Common {

@@ -1,11 +1,11 @@
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 import { labelsKey } from '@tandem/promql';
 import type { TimeRange } from '@tandem/promql/window';
+import type { ListedHistogram, StoreSeries } from '@tandem/query-api';
 import { ByteWriter, encodeName, nameToText, type PartSeries, writeChunk } from '@tandem/rules/parts';
 import { hideName, recordElements } from '@tandem/rules/reads';
 
 import { HISTORY_PARTITION } from '../long-windows/part-index.ts';
-import type { ListedHistogram, StoreSeries } from './answer.ts';
 import { restoreHistograms } from './histograms.ts';
 import type { ComputedSelection, RawSelection, Selection } from './selections.ts';
 import type { Place, SeriesPlaces } from './series-places.ts';

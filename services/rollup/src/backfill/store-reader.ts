@@ -1,8 +1,6 @@
 import { labelsKey } from '@tandem/promql';
 import type { TimeRange } from '@tandem/promql/window';
-
-import type { StoreSeries } from './answer.ts';
-import type { Query, QueryClient } from './query-client.ts';
+import type { Query, QueryClient, StoreSeries } from '@tandem/query-api';
 
 /** A range is not divided further than this. */
 const MIN_PIECE_MS = 10_000;

@@ -2,5 +2,5 @@ export { MAX_PAUSE_MS, rulePacker, unpackRules } from './packed-rules.ts';
 export { forwardsRollups, hasRollups, hasRules, type RollupConfig, ruleConfigOf } from './rollup-config.ts';
 export { federationSettings, rollupSettings } from './rollup-settings.ts';
 export { RulesApi } from './rules-api.ts';
-export { readHttpFile, type StoreSource, storeSourceOf, tenantHeaderOf } from './store-source.ts';
+export { type StoreSource, storeSourceOf } from './store-source.ts';
 export { tenantLabelling } from './tenant-labelling.ts';

@@ -1,11 +1,12 @@
+import { QueryClient } from '@tandem/query-api';
+import { readHttpFile } from '@tandem/query-api/http-file';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { Backfill, type BackfillOptions } from '../backfill/backfill.ts';
-import { QueryClient } from '../backfill/query-client.ts';
 import { selectionsOf } from '../backfill/selections.ts';
 import type { StoreFill } from '../past/window-filler.ts';
 import type { RollupOptions } from '../rollup.ts';
-import { readHttpFile, type StoreSource, tenantHeaderOf } from './store-source.ts';
+import { type StoreSource, tenantHeaderOf } from './store-source.ts';
 
 /** The labels by which dedup knows a tenant's clusters and replicas. */
 export interface PairLabels {

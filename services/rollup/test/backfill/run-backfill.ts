@@ -1,7 +1,7 @@
 import { MemoryLog } from '@tandem/log/memory';
+import { QueryClient } from '@tandem/query-api';
 
 import { Backfill, type BackfillOptions, type BackfillResult } from '../../src/backfill/backfill.ts';
-import { QueryClient } from '../../src/backfill/query-client.ts';
 import { selectionsOf } from '../../src/backfill/selections.ts';
 import { longWindowsIn } from '../../src/past/beginnings.ts';
 import { type Pipeline, SETTINGS } from '../pipeline.ts';

@@ -1,7 +1,7 @@
 import type { LogRecord } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
+import { selectorText } from '@tandem/query-api';
 import { decodeDedupedHeaders, isBody } from '@tandem/records';
-import { selectorText } from '@tandem/rollup/backfill';
 import { readBody, readerInto, RuleRunner, type Tick } from '@tandem/rollup/offline';
 import type { External } from '@tandem/rules/alerts';
 import { clusterLabelOf, type PlannedGroup, type PlannedRule, reachOf, ruleNameOf } from '@tandem/rules/groups';

@@ -7,6 +7,7 @@ import { ProgressDisplay } from '@tandem/admin/terminal/progress';
 import { formatTime } from '@tandem/admin/text/times';
 import { counted, firstFew, printable } from '@tandem/admin/text/words';
 import { METRIC_NAME } from '@tandem/promql/syntax';
+import { readHttpFile } from '@tandem/query-api/http-file';
 import { bySeries } from '@tandem/records';
 import type { SeriesLayout } from '@tandem/rollup';
 import {
@@ -16,7 +17,7 @@ import {
   type Selection,
   selectionsOf,
 } from '@tandem/rollup/backfill';
-import { readHttpFile, type RollupConfig, rollupSettings } from '@tandem/rollup/setup';
+import { type RollupConfig, rollupSettings } from '@tandem/rollup/setup';
 import { backfillFrom } from '@tandem/rollup/store-fill';
 import { hasRuleSets, mayBringLongWindows, readRules, SetPlanner } from '@tandem/rule-sources';
 import { formatDuration } from '@tandem/runtime/config';

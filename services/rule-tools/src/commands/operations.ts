@@ -2,7 +2,7 @@ import { CHECK, type Group, type Operation, operation } from '@tandem/admin/oper
 import type { RollupConfig } from '@tandem/rollup/setup';
 
 import type { RollupHost } from './host.ts';
-import { BACKFILL, BACKTEST, CHECK_AGGREGATION, CHECK_RULES, COMPARE, SAVINGS, TEST } from './parameters.ts';
+import { BACKFILL, BACKTEST, CHECK_AGGREGATION, CHECK_RULES, SAVINGS, TEST } from './parameters.ts';
 
 export const RULES: Group = { name: 'rules', summary: 'test rules, try them on the past, or ask why one fired' };
 
@@ -37,16 +37,6 @@ export const ROLLUP_OPERATIONS: readonly Operation<RollupConfig, RollupHost>[] =
     json: 'print JSON, with RFC 3339 times',
     parameters: BACKFILL,
     load: async () => (await import('./backfill.ts')).runBackfill,
-  }),
-  operation({
-    name: 'compare',
-    summary: 'check a store against the replicas, or against another store',
-    examples: ['tandem compare a=http://prom-a:9090 b=http://prom-b:9090 store=http://victoria:8428'],
-    note: 'Needs no running Tandem. It exits with 1 if the store differs, and with 3 if it cannot tell.',
-    role: 'local',
-    json: 'print JSON, with every finding',
-    parameters: COMPARE,
-    load: async () => (await import('./compare.ts')).runCompare,
   }),
   operation({
     group: RULES,

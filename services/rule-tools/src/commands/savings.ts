@@ -3,6 +3,7 @@ import { getHeapStatistics } from 'node:v8';
 import { CommandExit } from '@tandem/admin/command-exit';
 import type { Answer, Host } from '@tandem/admin/operation/operation';
 import type { Arguments } from '@tandem/admin/operation/parameters';
+import { readFiles } from '@tandem/admin/read-files';
 import { formatTable } from '@tandem/admin/terminal/output';
 import { counted, firstFew, printable } from '@tandem/admin/text/words';
 import {
@@ -17,13 +18,12 @@ import { formatDuration } from '@tandem/runtime/config';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { findSavings, savingsRequest } from '../savings/find-savings.ts';
-import { readQueryFiles } from '../savings/read-files.ts';
 import type { SAVINGS } from './parameters.ts';
 
 /** Runs `tandem savings`. It fails if an entry has a problem, changes a query, or may change one that is unread. */
 export function runSavings(args: Arguments<typeof SAVINGS>, host: Host<RollupConfig>): Promise<Answer> {
   const { match, without, gauges, tenant, cluster, limit, windowMs, nowMs } = args;
-  const files = readQueryFiles(args.files);
+  const files = readFiles(args.files);
   const entry = { match, without, gauges, type: args.type === 'by-name' ? undefined : args.type };
   return host.withLog(async ({ log, config }) => {
     const question = { ...entry, files, tenant, cluster, limit, fromMs: nowMs - windowMs, toMs: nowMs };

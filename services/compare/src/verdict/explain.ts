@@ -1,0 +1,91 @@
+// Looks for a cause of a fault that is not the store's, or not certain to be.
+import { countIn, LOOKBACK_MS, mergedTimes, type Span, widened, within } from '../judge/copy.ts';
+import { type Fault, lacksOf } from '../judge/judge.ts';
+import type { ReadSeries } from '../sample/sample.ts';
+import type { Sides } from '../servers/sides.ts';
+import type { Remark } from './remarks.ts';
+import { isAlert, type Witnesses } from './witnesses.ts';
+
+export interface Circumstances {
+  readonly sides: Sides;
+  readonly witnesses: Witnesses;
+  readonly range: Span;
+  readonly nowMs: number;
+}
+
+/** A failover can hold samples back for two minutes, and a store takes some time to show them. */
+const IN_TRANSIT_MS = 180_000;
+
+export async function explain(
+  series: ReadSeries,
+  fault: Fault,
+  circumstances: Circumstances,
+): Promise<Remark | undefined> {
+  const { references, naming } = circumstances.sides;
+  // Two references without external labels are taken for a pair that has none.
+  const hasOnlyStore = references.length === 1 && !references.some((server) => naming.isReplica(server));
+  if (fault.needsReplica === true && hasOnlyStore) return 'denser';
+  const isLack = fault.kind === 'gap' || fault.kind === 'missing';
+  if (isLack) {
+    const remark =
+      (await byHabit(series, fault, circumstances.sides)) ?? (await byReplica(series, fault, circumstances));
+    if (remark !== undefined) return remark;
+  }
+  const isOpen =
+    (isLack || fault.kind === 'lingers') && countIn(series.stored, { fromMs: fault.toMs, toMs: Infinity }) === 0;
+  return isOpen && fault.fromMs > circumstances.nowMs - IN_TRANSIT_MS ? 'inTransit' : undefined;
+}
+
+async function byHabit(series: ReadSeries, lack: Fault, { references, store }: Sides): Promise<Remark | undefined> {
+  if (lack.kind === 'missing') {
+    if (!series.references.every(({ histograms, timesMs }) => histograms?.size === timesMs.length)) return undefined;
+    const entries = (await Promise.all(references.map((server) => server.sender()))).flatMap(
+      (sender) => sender.entries,
+    );
+    const isUnsent = entries.length > 0 && !entries.some(({ sendsHistograms }) => sendsHistograms);
+    return isUnsent || (await store.isVictoriaMetrics()) ? 'histogram' : undefined;
+  }
+  // With 15 s, VictoriaMetrics keeps the last sample up to 12:00:15, the last up to 12:00:30, and so on.
+  const intervalMs = await store.dedupIntervalMs();
+  if (intervalMs === 0) return undefined;
+  const slotOf = (atMs: number): number => Math.ceil(atMs / intervalMs);
+  const filled = new Set(
+    series.stored.flatMap(({ timesMs }) => within(timesMs, widened(lack, intervalMs))).map(slotOf),
+  );
+  const lacking = series.references.flatMap(({ timesMs }) => within(timesMs, lack));
+  return lacking.every((atMs) => filled.has(slotOf(atMs))) ? 'thinned' : undefined;
+}
+
+async function byReplica(
+  series: ReadSeries,
+  lack: Fault,
+  { sides, witnesses }: Circumstances,
+): Promise<Remark | undefined> {
+  const replicas = sides.references.filter((server) => sides.naming.isReplica(server));
+  for (const replica of replicas) if (await witnesses.didNotSee(replica, series, lack)) return 'disputed';
+  const isOfSender = await witnesses.isOfSender(series);
+  const resumes = lack.kind === 'gap' && countIn(series.stored, { fromMs: lack.toMs, toMs: Infinity }) > 0;
+  if (replicas.length > 1) {
+    const wasAway = isOfSender && series.references.some((copy) => lacksOf([copy], series.references, lack).length > 0);
+    return resumes && wasAway ? 'ofSender' : undefined;
+  }
+
+  // Unless both replicas can be asked, the store has to speak for the one that it follows.
+  if (isOfSender && resumes) return 'ofSender';
+  const isOwn = isOfSender || isAlert(series);
+  if (!isOwn && (await witnesses.originOf(series)) !== 'rule') return undefined;
+  if (!(await witnesses.didNotSee(sides.store, series, lack))) return undefined;
+  if (isOwn || wasEnded(series, lack)) return 'disputed';
+  // A replica that has missed a stale marker goes on computing results for as long as its queries look back.
+  const firstStoredMs = mergedTimes(series.stored)[0] ?? Infinity;
+  const before = mergedTimes(series.references).filter((atMs) => atMs < firstStoredMs);
+  const isBrief = lack.toMs < firstStoredMs && (before.at(-1) ?? 0) - (before[0] ?? 0) <= LOOKBACK_MS;
+  return isBrief ? 'otherResults' : undefined;
+}
+
+/** A stale marker shows that the sender had no result, whereas lost samples leave none. */
+function wasEnded({ stored }: ReadSeries, lack: Span): boolean {
+  const fromMs = mergedTimes(stored).findLast((atMs) => atMs < lack.fromMs) ?? Infinity;
+  const toMs = mergedTimes(stored).find((atMs) => atMs > lack.toMs) ?? Infinity;
+  return stored.some(({ hiddenAtMs }) => within(hiddenAtMs, { fromMs, toMs }).length > 0);
+}
