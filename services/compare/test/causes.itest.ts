@@ -48,7 +48,7 @@ function alike(at: readonly number[], more: Labels): SeriesInput[] {
 function scraped(at: readonly number[], ofItself: readonly number[]): SeriesInput[] {
   return [
     ...alike(at, {}),
-    ...['go_threads', 'lost', 'old_name', 'moved', 'seam', 'hole', 'twice', 'shared'].map((metric) =>
+    ...['go_threads', 'lost', 'old_name', 'moved', 'seam', 'hole', 'twice', 'shared', 'slow'].map((metric) =>
       series(metric, at),
     ),
     series('stripped', at, { uid: '1' }),
@@ -61,7 +61,7 @@ function scraped(at: readonly number[], ofItself: readonly number[]): SeriesInpu
 
 const STORED = [
   ...alike(A, EU),
-  ...['new_name', 'stripped', 'moved', 'twice'].map((metric) => series(metric, A, EU)),
+  ...['new_name', 'stripped', 'moved', 'twice', 'slow'].map((metric) => series(metric, A, EU)),
   ...['a', 'b'].map((replica) => series('moved', seconds(2, 50), { ...EU, replica })),
   series('twice', B, { ...EU, path: 'old' }),
   series('shared', A, { ...EU, site: 'ours' }),
@@ -102,7 +102,13 @@ withStores('tandem compare', () => {
     });
     await start('a', configOf('a'), scraped(A, RESTARTED));
     await start('b', configOf('b'), scraped(B, B));
-    await start('bare', {}, [series('up', A, { region: 'west' })]);
+    await start('bare', {}, [
+      series('up', A, { region: 'west' }),
+      series(
+        'slow',
+        A.filter((_, at) => at % 2 === 0),
+      ),
+    ]);
     const store = await launchVictoriaMetrics({
       flags: ['-dedup.minScrapeInterval=15s', '-search.maxUniqueTimeseries=15'],
     });
@@ -153,9 +159,16 @@ withStores('tandem compare', () => {
     },
   );
 
+  test('half the samples fail against a replica, but not against a store that may mix both replicas', async () => {
+    const flags = { match: ['up{job="api"}', 'slow'], ignoredLabels: ['cluster'] };
+    expect(await among('a bare', flags)).toMatchObject({ exitCode: 1 });
+    const text = expect.stringContaining('Not judged: the pace of 1 series');
+    expect(await among('store bare', flags)).toMatchObject({ exitCode: 0, text });
+  });
+
   test('a label that the old store may have added allows no verdict until it is named', async () => {
     const text = expect.stringContaining('--ignore-label=region');
-    expect(await among('bare store', {})).toMatchObject({ exitCode: 3, text });
-    expect(await among('bare store', { ignoredLabels: ['region'] })).toMatchObject({ exitCode: 0 });
+    expect(await among('bare store', { match: ['up'] })).toMatchObject({ exitCode: 3, text });
+    expect(await among('bare store', { match: ['up'], ignoredLabels: ['region'] })).toMatchObject({ exitCode: 0 });
   });
 });

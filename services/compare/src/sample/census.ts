@@ -3,6 +3,7 @@
 import { compareText } from '@tandem/admin/text/words';
 import { labelsKey } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
+import type { StoreSeries } from '@tandem/query-api';
 import { groupBy } from '@tandem/runtime/maps';
 
 import {
@@ -147,11 +148,22 @@ export class Census {
     for await (const counts of this.#sides.gather(up, { ask: (server, matchers) => server.countScrapes(matchers) })) {
       for (const { scraped, references, stored } of counts) {
         if (references.length === 0 || stored.length === 0) continue;
-        const difference = Math.abs(Math.max(...references.map(({ value }) => value)) - sumOf(stored));
-        this.#ups.set(labelsKey(scraped), { labels: scraped, difference });
+        this.#ups.set(labelsKey(scraped), { labels: scraped, difference: differenceOf(references, stored) });
       }
     }
   }
+}
+
+/** Adds up the slices of time. One scrape more in a slice is what a change of replicas can leave. */
+function differenceOf(references: readonly StoreSeries[], stored: readonly StoreSeries[]): number {
+  let difference = 0;
+  for (const atMs of new Set(references.flatMap(({ times }) => times))) {
+    const mostIn = (counts: readonly StoreSeries[]): number =>
+      Math.max(...counts.map(({ times, values }) => values[times.indexOf(atMs)] ?? 0));
+    const lacking = mostIn(references) - mostIn(stored);
+    difference += Math.max(lacking, -lacking - 1);
+  }
+  return difference;
 }
 
 function jobOf(labels: Labels): string {

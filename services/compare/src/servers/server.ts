@@ -38,6 +38,7 @@ export interface LabelledCopy extends Copy {
 export class OverLimit extends Error {}
 
 const ANY_METRIC = { name: '__name__', type: '=~', value: '.+' } as const;
+const MAX_SLICES = 60;
 const MAX_MOMENTS = 1000;
 /** The step is no divisor of the usual intervals, so that the moments fall into every phase of a scrape. */
 const STEP_UNIT_MS = 7000;
@@ -100,8 +101,14 @@ export class Server {
     return this.#vector(`count by (${by.map(labelNameText).join(',')}) (last_over_time(${this.#inRange(matchers)}))`);
   }
 
-  async countScrapes(up: readonly Matcher[]): Promise<readonly Listed[]> {
-    const counts = await this.#vector(`count_over_time(${this.#inRange(up)})`);
+  /** Counts slice by slice, because in a total a replica's restart would hide a loss at another time. */
+  async countScrapes(up: readonly Matcher[]): Promise<readonly StoreSeries[]> {
+    const { fromMs, toMs } = this.#range;
+    const stepSeconds = 60 * Math.ceil((toMs - fromMs) / MAX_SLICES / 60_000);
+    const endOfSlice = (atMs: number): string => String(Math.ceil(atMs / 1000 / stepSeconds) * stepSeconds);
+    const query = `count_over_time(${selectorText(up)}[${stepSeconds}s])`;
+    const parameters = { query, start: endOfSlice(fromMs), end: endOfSlice(toMs), step: String(stepSeconds) };
+    const counts = await this.#ask({ path: 'query_range', parameters });
     return counts.map((count) => ({
       ...count,
       labels: sortedLabels([{ name: METRIC_NAME, value: 'up' }, ...count.labels]),

@@ -1,6 +1,6 @@
 // Looks for a cause of a fault that is not the store's, or not certain to be.
-import { countIn, LOOKBACK_MS, mergedTimes, type Span, widened, within } from '../judge/copy.ts';
-import { type Fault, lacksOf } from '../judge/judge.ts';
+import { commonPace, countIn, LOOKBACK_MS, mergedTimes, type Span, widened, within } from '../judge/copy.ts';
+import { type Fault, lacksOf, SEAM_INTERVALS } from '../judge/judge.ts';
 import type { ReadSeries } from '../sample/sample.ts';
 import type { Sides } from '../servers/sides.ts';
 import type { Remark } from './remarks.ts';
@@ -25,6 +25,8 @@ export async function explain(
   // Two references without external labels are taken for a pair that has none.
   const hasOnlyStore = references.length === 1 && !references.some((server) => naming.isReplica(server));
   if (fault.needsReplica === true && hasOnlyStore) return 'denser';
+  if (fault.kind === 'gap' && hasOnlyStore && keepsHalfThePace(series, fault))
+    return ((await references[0]?.dedupIntervalMs()) ?? 0) > 0 ? 'mixed' : 'sparser';
   const isLack = fault.kind === 'gap' || fault.kind === 'missing';
   if (isLack) {
     const remark =
@@ -34,6 +36,16 @@ export async function explain(
   const isOpen =
     (isLack || fault.kind === 'lingers') && countIn(series.stored, { fromMs: fault.toMs, toMs: Infinity }) === 0;
   return isOpen && fault.fromMs > circumstances.nowMs - IN_TRANSIT_MS ? 'inTransit' : undefined;
+}
+
+/** Two replicas that scrape every 30 s, and 15 s apart, look in one series like a single one that scrapes every 15 s. */
+function keepsHalfThePace({ references, stored }: ReadSeries, gap: Span): boolean {
+  const ownMs = commonPace(stored, gap.fromMs)?.longestMs ?? 0;
+  const ratio = ownMs / (commonPace(references, gap.fromMs)?.longestMs ?? Infinity);
+  const timesMs = mergedTimes(stored);
+  const fromMs = timesMs.findLast((atMs) => atMs < gap.fromMs) ?? gap.fromMs;
+  const toMs = timesMs.find((atMs) => atMs > gap.toMs) ?? gap.toMs;
+  return ratio > 1.2 && ratio < 2.2 && toMs - fromMs <= SEAM_INTERVALS * ownMs;
 }
 
 async function byHabit(series: ReadSeries, lack: Fault, { references, store }: Sides): Promise<Remark | undefined> {

@@ -13,6 +13,8 @@ export const NOTES = {
     `Not held against ${store}: older copies of ${series} with a replica label, which got no sample in this range.`,
   histogram: (series, store) =>
     `Not judged: ${series} with native histograms, which the replicas do not send or ${store} does not keep as such.`,
+  mixed: (series) =>
+    `Not judged: the pace of ${series}, in which the deduplicating reference seems to have both replicas' samples.`,
   brief: (series) => `Not judged: ${series} that only one scrape saw.`,
   unchecked: (series) => `Not judged: the values of ${series}. Name both replicas to have them checked.`,
 } satisfies Record<string, Wording>;
@@ -22,6 +24,8 @@ export const DOUBTS = {
     `${series} lack samples of the last 3 minutes, which may still be on their way. Run this again later.`,
   denser: (series, store) =>
     `${series} have more samples in ${store} than in the references. They are doubled, unless a reference thins them out, as -dedup.minScrapeInterval does. Compare with the replicas to tell.`,
+  sparser: (series, store) =>
+    `${series} have half as many samples in ${store} as in the reference, which may have those of both replicas. Compare with the replicas to tell.`,
   otherValues: (series, store) =>
     `${series} have other values in ${store}, which may be those of another replica. Compare with both replicas to tell.`,
   otherResults: (series, store) =>
