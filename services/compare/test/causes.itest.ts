@@ -24,7 +24,7 @@ const B = seconds(12);
 const RESTARTED = [...seconds(2, 200), ...seconds(302)];
 
 function withValues(input: SeriesInput, valueAt: (at: number) => number): SeriesInput {
-  return { ...input, samples: (input.samples ?? []).map((sample, at) => ({ ...sample, value: valueAt(at) })) };
+  return { ...input, samples: input.samples.map((sample, at) => ({ ...sample, value: valueAt(at) })) };
 }
 
 function recorded(metric: string, at: readonly number[], more: Labels, markers?: readonly number[]): SeriesInput {

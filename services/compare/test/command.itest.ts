@@ -88,12 +88,13 @@ withStores('tandem compare', () => {
     await start('prometheus', {}, [
       ...STORED,
       series('thinned', [...seconds(0), ...seconds(5), ...seconds(10)], EU),
+      series('alternating', [...seconds(0), ...seconds(4)], EU),
       histogram('native', [1, 2], EU),
       histogram('shifted', [2, 1], EU),
     ]);
     const victoria = await launchVictoriaMetrics();
     peers.set('victoria', victoria);
-    await write(victoria, [...STORED, series('thinned', seconds(10), EU)]);
+    await write(victoria, [...STORED, series('thinned', seconds(10), EU), series('alternating', seconds(4), EU)]);
     await until(
       async () => {
         await victoria.flush();
@@ -162,6 +163,17 @@ withStores('tandem compare', () => {
     const servers = ['victoria', 'prometheus'].map((name) => peers.get(name)?.url ?? '');
     const text = expect.stringContaining('-dedup.minScrapeInterval');
     expect(await run({ servers, match: ['thinned'] })).toMatchObject({ exitCode: 3, text });
+  });
+
+  test('fails for doubles against a store alone, if their steps are those of two replicas', async () => {
+    const servers = ['victoria', 'prometheus'].map((name) => peers.get(name)?.url ?? '');
+    expect(await run({ servers, match: ['alternating'] })).toMatchObject({ exitCode: 1 });
+  });
+
+  test('gives no verdict on doubles that the reference has too', async () => {
+    const servers = ['victoria', 'prometheus'].map((name) => peers.get(name)?.url ?? '');
+    const text = expect.stringContaining("1 series seem to have both replicas' samples");
+    expect(await run({ servers, match: ['up', 'merged'] })).toMatchObject({ exitCode: 3, text });
   });
 
   test('explains a gap in what each replica scrapes on its own machine', async () => {

@@ -103,7 +103,7 @@ export function paceAt({ timesMs }: Pick<Copy, 'timesMs'>, atMs: number): Pace |
 }
 
 /** Two replicas under one label set give alternating steps, such as 4 s and 11 s for an interval of 15 s. */
-function pairIntervalOf(timesMs: readonly number[]): number | undefined {
+export function pairIntervalOf(timesMs: readonly number[]): number | undefined {
   const steps = stepsOf(timesMs);
   for (let at = 0; at + 4 <= steps.length; at++) {
     const [first = 0, second = 0, third = 0, fourth = 0] = steps.slice(at, at + 4);

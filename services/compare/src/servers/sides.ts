@@ -59,6 +59,11 @@ export class Sides {
     this.#relabeling = relabeling;
   }
 
+  /** Two references without external labels are taken for a pair that has none. */
+  get hasOnlyStore(): boolean {
+    return this.references.length === 1 && !this.references.some((server) => this.naming.isReplica(server));
+  }
+
   /** The labels that tell this pair's series from those of others in the store. */
   get pairLabels(): readonly string[] {
     return [...new Set([...CLUSTER_LABELS, ...this.#externalNames])];

@@ -1,7 +1,17 @@
 // Looks for a cause of a fault that is not the store's, or not certain to be.
-import { commonPace, countIn, LOOKBACK_MS, mergedTimes, type Span, widened, within } from '../judge/copy.ts';
+import {
+  commonPace,
+  countIn,
+  LOOKBACK_MS,
+  mergedTimes,
+  pairIntervalOf,
+  type Span,
+  widened,
+  within,
+} from '../judge/copy.ts';
 import { type Fault, lacksOf, SEAM_INTERVALS } from '../judge/judge.ts';
 import type { ReadSeries } from '../sample/sample.ts';
+import { metricOf } from '../servers/selectors.ts';
 import type { Sides } from '../servers/sides.ts';
 import type { Remark } from './remarks.ts';
 import { isAlert, type Witnesses } from './witnesses.ts';
@@ -15,16 +25,17 @@ export interface Circumstances {
 
 /** A failover can hold samples back for two minutes, and a store takes some time to show them. */
 const IN_TRANSIT_MS = 180_000;
+/** Prometheus writes these for every scrape, so two scrapes with the same job and instance share them. */
+const OF_EVERY_SCRAPE =
+  /^(?:up|scrape_(?:duration_seconds|series_added|samples_scraped|samples_post_metric_relabeling))$/u;
 
 export async function explain(
   series: ReadSeries,
   fault: Fault,
   circumstances: Circumstances,
 ): Promise<Remark | undefined> {
-  const { references, naming } = circumstances.sides;
-  // Two references without external labels are taken for a pair that has none.
-  const hasOnlyStore = references.length === 1 && !references.some((server) => naming.isReplica(server));
-  if (fault.needsReplica === true && hasOnlyStore) return 'denser';
+  const { references, hasOnlyStore } = circumstances.sides;
+  if (fault.needsReplica === true && hasOnlyStore && !alternates(series, fault)) return 'denser';
   if (fault.kind === 'gap' && hasOnlyStore && keepsHalfThePace(series, fault))
     return ((await references[0]?.dedupIntervalMs()) ?? 0) > 0 ? 'mixed' : 'sparser';
   const isLack = fault.kind === 'gap' || fault.kind === 'missing';
@@ -36,6 +47,23 @@ export async function explain(
   const isOpen =
     (isLack || fault.kind === 'lingers') && countIn(series.stored, { fromMs: fault.toMs, toMs: Infinity }) === 0;
   return isOpen && fault.fromMs > circumstances.nowMs - IN_TRANSIT_MS ? 'inTransit' : undefined;
+}
+
+/** A reference that has both replicas' samples in one series shows no fault where the store has them too. */
+export async function mayShareDoubles(
+  series: ReadSeries,
+  { sides, witnesses, range }: Circumstances,
+): Promise<boolean> {
+  if (!sides.hasOnlyStore || !alternates(series, range)) return false;
+  return ['exporter', 'loopback'].includes(await witnesses.originOf(series));
+}
+
+/** A fast job that the reference has thinned has even steps, whereas two replicas give a short and a long one in turn. */
+function alternates(series: ReadSeries, span: Span): boolean {
+  if (OF_EVERY_SCRAPE.test(metricOf(series))) return false;
+  const timesMs = within(mergedTimes(series.stored), span);
+  const alternating = timesMs.filter((_, at) => pairIntervalOf(timesMs.slice(at, at + 5)) !== undefined);
+  return alternating.length > timesMs.length / 2;
 }
 
 /** Two replicas that scrape every 30 s, and 15 s apart, look in one series like a single one that scrapes every 15 s. */

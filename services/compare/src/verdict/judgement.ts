@@ -7,7 +7,7 @@ import type { ValueCounts } from '../judge/judge-values.ts';
 import { type Fault, judgeSeries, lacksOf } from '../judge/judge.ts';
 import type { ReadSeries } from '../sample/sample.ts';
 import { CLUSTER_LABELS, type Labels, only } from '../servers/selectors.ts';
-import { type Circumstances, explain } from './explain.ts';
+import { type Circumstances, explain, mayShareDoubles } from './explain.ts';
 import type { Remark } from './remarks.ts';
 
 export interface Finding extends Fault {
@@ -68,6 +68,8 @@ export class Judgement {
       judged = judgeSeries(series, range, await witnesses.originOf(series));
     for (const key of ['equal', 'plausible', 'unchecked', 'different'] as const) this.values[key] += judged.values[key];
     if (judged.isDoubtful) this.#remark('otherValues', series);
+    else if (judged.faults.length === 0 && (await mayShareDoubles(series, this.#circumstances)))
+      this.#remark('sharedDoubles', series);
     else if (judged.values.equal + judged.values.plausible > 0) this.passed.add(labels);
     else if (judged.faults.length === 0 && judged.values.unchecked > 0) this.#remark('unchecked', series);
     for (const fault of judged.faults) {

@@ -26,6 +26,8 @@ export const DOUBTS = {
     `${series} have more samples in ${store} than in the references. They are doubled, unless a reference thins them out, as -dedup.minScrapeInterval does. Compare with the replicas to tell.`,
   sparser: (series, store) =>
     `${series} have half as many samples in ${store} as in the reference, which may have those of both replicas. Compare with the replicas to tell.`,
+  sharedDoubles: (series, store) =>
+    `${series} seem to have both replicas' samples, in ${store} and in the reference. Compare with the replicas to tell.`,
   otherValues: (series, store) =>
     `${series} have other values in ${store}, which may be those of another replica. Compare with both replicas to tell.`,
   otherResults: (series, store) =>

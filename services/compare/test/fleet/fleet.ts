@@ -84,7 +84,7 @@ export class Fleet {
       ignoredLabels: ['view'],
       series,
     });
-    return { exitCode, text: `${damage ?? 'healthy'} against ${references}: ${filters.join(' or ')}\n${text ?? ''}` };
+    return { exitCode, text: `${damage ?? 'healthy'} against ${references}: ${filters.join(' or ')}\n${text}` };
   }
 
   async #viewWith(damage: Damage): Promise<readonly string[]> {
@@ -125,7 +125,7 @@ async function write(
   let count = 0;
   for (let at = 0; at < shapes.length; at += SERIES_PER_WRITE) {
     const series = shapes.slice(at, at + SERIES_PER_WRITE).map(seriesOf);
-    count += series.filter(({ samples = [] }) =>
+    count += series.filter(({ samples }) =>
       samples.some(({ value, stale }) => stale !== true && !Number.isNaN(value)),
     ).length;
     const response = await fetch(`${url}/api/v1/write`, {
