@@ -17,6 +17,7 @@ interface OwnKeys {
   readonly stream: {
     readonly driver: 'embedded' | 'kafka';
     readonly partitions: number;
+    readonly keep_backlog?: boolean;
     readonly samples_retention_size?: number | undefined;
     readonly kafka: {
       readonly brokers: readonly string[];

@@ -16,11 +16,17 @@ export interface Retention {
   readonly timeMs: number;
   /** The size limit of each partition, if there is one. */
   readonly bytes: number | undefined;
+  /** Whether undelivered samples outlast `timeMs` until space is short. */
+  readonly keepsBacklog?: boolean;
+  /** Whether even younger ones are removed when space is short. */
+  readonly dropsOldest?: boolean;
 }
 
 interface LagWatchOptions extends Reporting {
   readonly backlogs: () => readonly PartitionLag[];
   readonly retention: Retention;
+  /** Returns the share of the log's room that the target's backlog takes. */
+  readonly roomUsed?: () => number;
   readonly loss: Pick<RetentionLoss, 'check'>;
   readonly log: Pick<RecordReader, 'read'>;
 }
@@ -68,9 +74,9 @@ export class LagWatch {
     if (this.#isBehind && !wasBehind) logger.warn(fields, 'target is falling behind');
     if (wasBehind && !this.#isBehind) logger.info(fields, 'target has caught up');
 
-    const byTime = ageMs / retention.timeMs;
     const bySize = Math.max(0, ...(await Promise.all(oldest.map((backlog) => this.#sizeRatio(backlog, signal)))));
-    const ratio = Math.max(byTime, bySize);
+    const byRoom = records > 0 ? (this.#options.roomUsed?.() ?? 0) : 0;
+    const { ratio, limit } = nearestLimit(retention, { byTime: ageMs / retention.timeMs, bySize, byRoom });
     const lost = await this.#options.loss.check(backlogs, ratio >= COUNT_FROM_RATIO, signal);
     if (signal.aborted) return;
     metrics.retentionUsed.set({ target }, ratio);
@@ -84,7 +90,6 @@ export class LagWatch {
     }
     if (this.#isLosing || ratio < WARN_FROM_RATIO || now() - this.#warnedAtMs < WARN_EVERY_MS) return;
     this.#warnedAtMs = now();
-    const limit = bySize > byTime ? 'stream.samples_retention_size' : 'stream.samples_retention_time';
     logger.warn(
       { ...fields, limit, seconds_left: Math.max(0, Math.round((ageMs / ratio - ageMs) / 1000)) },
       'retention is about to remove samples that the target has not received',
@@ -105,4 +110,16 @@ export class LagWatch {
     }
     return ((bytes / sampled) * (until - from)) / retention.bytes;
   }
+}
+
+/** Takes the shares of each limit that a backlog has used, and returns the limit at which it will first lose samples. */
+export function nearestLimit(
+  { keepsBacklog = false, dropsOldest = false }: Pick<Retention, 'keepsBacklog' | 'dropsOldest'>,
+  { byTime, bySize, byRoom }: Readonly<Record<'byTime' | 'bySize' | 'byRoom', number>>,
+): { readonly ratio: number; readonly limit: string } {
+  const time = { ratio: byTime, limit: 'stream.samples_retention_time' };
+  const size = { ratio: bySize, limit: 'stream.samples_retention_size' };
+  const room = { ratio: byRoom, limit: 'the disk or storage.max_size' };
+  const limits = [keepsBacklog && byRoom < byTime ? room : time, size, ...(dropsOldest ? [room] : [])];
+  return limits.reduce((nearest, next) => (next.ratio > nearest.ratio ? next : nearest));
 }

@@ -126,7 +126,7 @@ export const FORWARD_METRICS = {
   }),
   retentionUsed: gauge({
     name: 'tandem_forward_retention_used_ratio',
-    help: 'Share of the retention time or size that the largest backlog takes. Samples are lost from 1.',
+    help: 'Share of the retention time or size, or of the embedded log’s room where that decides, that the largest backlog takes. Samples are lost from 1.',
     labels: ['target'],
   }),
   shards: gauge({

@@ -70,6 +70,8 @@ export interface TargetForwarderOptions extends Omit<Reporting, 'target'> {
   readonly groups?: Pick<ConsumerGroups, 'join'> | undefined;
   /** Prefix of the consumer group's name. */
   readonly groupPrefix: string;
+  /** Returns the share of the embedded log's room that a group's backlog takes. */
+  readonly roomUsedBy?: ((group: string) => number) | undefined;
   readonly settings: ForwardSettings;
   /** Returns the total time in which the event loop has had work. By default it is measured. */
   readonly busyMs?: () => number;
@@ -156,13 +158,21 @@ export class TargetForwarder {
 
   /** Joins the target's group. */
   async start(): Promise<void> {
-    const { target, settings, supervisor } = this.#options;
+    const { target, id, groupPrefix, settings, supervisor, roomUsedBy } = this.#options;
     await this.#aggregates?.refresh();
     await this.#join();
     this.#aggregates?.start(() => this.#join());
     const backlogs = (): PartitionLag[] => [...this.#observers.keys()].flatMap((observer) => observer.backlogs);
     const { retention } = settings;
-    const watch = new LagWatch({ ...this.#options, target: target.name, retention, backlogs, loss: this.#loss });
+    const roomUsed = (): number => roomUsedBy?.(targetGroup(groupPrefix, id)) ?? 0;
+    const watch = new LagWatch({
+      ...this.#options,
+      target: target.name,
+      retention,
+      roomUsed,
+      backlogs,
+      loss: this.#loss,
+    });
     void watch.run(supervisor, this.#stopping.signal);
   }
 

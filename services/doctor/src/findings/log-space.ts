@@ -54,7 +54,7 @@ function describeOutage(seconds: number, stream: DoctorConfig['stream']): string
   if (seconds === Infinity) return 'unknown length, as no samples arrive';
   const retentionSeconds = stream.samples_retention_time / 1000;
   const bySize = stream.samples_retention_size === undefined ? '' : ', or less by stream.samples_retention_size';
-  return seconds < retentionSeconds
+  return seconds < retentionSeconds || stream.keep_backlog === true
     ? `${formatSeconds(seconds)} at today’s rate, until it is full${bySize}`
     : `${formatSeconds(retentionSeconds)}, its retention time${bySize}`;
 }
@@ -89,7 +89,7 @@ export function spaceFindings({ stream }: DoctorConfig, instances: readonly Inst
     findings.push(
       warning(
         'The log is so short of space that it frees rejects, or the history of samples, notifications and commands.',
-        `No undelivered sample is lost, but a failover or restart can leave a gap or a short window. To keep them, ${ENLARGE}.`,
+        `This loses no undelivered sample, but a failover or restart can leave a gap or a short window. To keep them, ${ENLARGE}.`,
       ),
     );
   }

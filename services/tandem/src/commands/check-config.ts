@@ -6,13 +6,16 @@ import { describeError } from '@tandem/runtime/errors';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import { loadConfig } from '../setup/config/load.ts';
-import { tandemSchema } from '../setup/config/schema.ts';
+import { type TandemConfig, tandemSchema } from '../setup/config/schema.ts';
 import { securityOf } from '../setup/security.ts';
 
 interface CheckArguments {
   readonly file: string | undefined;
   readonly print: boolean;
 }
+
+const FULL_LOG_NOTE =
+  'note: storage.when_full: a store that is down until the log is full also stops rules and other stores. Set "drop-oldest" to give up its oldest samples instead, or "refuse" to keep them.';
 
 /** Runs `tandem check config`, which also checks the files that the configuration refers to. */
 export async function checkConfig(
@@ -32,7 +35,14 @@ export async function checkConfig(
   // A tenant's mistake does not keep Tandem from starting.
   if (hasRuleSets(loaded.config.rollup)) warnings.push(...new SetPlanner(loaded.config).problemsOfSets());
   for (const warning of warnings) console.error(`warning: ${warning}`);
+  if (hasUndecidedFullLog(loaded.config)) console.error(FULL_LOG_NOTE);
   if (print) console.log(printConfig(tandemSchema, loaded.config));
   else console.log(`${loaded.file ?? 'the defaults, flags and environment'}: ok`);
   return 0;
+}
+
+/** Whether one store could stop alerting rules or other stores, and the operator has not said which matters more. */
+function hasUndecidedFullLog({ stream, storage, forward, rollup }: TandemConfig): boolean {
+  if (stream.driver !== 'embedded' || storage.when_full !== undefined) return false;
+  return forward.targets.length > (rollup.alerting.enabled ? 0 : 1);
 }

@@ -13,6 +13,8 @@ export interface KnownGroup {
 export interface Need {
   readonly groups: readonly string[];
   readonly keepMs: number;
+  /** Those of the groups that lose their oldest records before the log refuses new ones. */
+  readonly yielding?: readonly string[];
   /** What to call a group in messages, where that is not its name. */
   readonly shownAs?: ReadonlyMap<string, string>;
 }
@@ -41,9 +43,11 @@ export interface Delivery {
   readonly start: number;
   /** All consumers have the records below this offset. It is `undefined` if the topic never loses records early. */
   readonly delivered: number | undefined;
+  /** The same for the consumers that do not yield. */
+  readonly heldFrom: number | undefined;
   readonly keepMs: number;
-  /** The groups that have not reached the end. */
-  readonly behind: readonly string[];
+  /** The groups that have not reached the end, with their offsets and what messages call them. */
+  readonly behind: readonly { readonly group: string; readonly shownAs: string; readonly position: number }[];
   /** The groups that once read the partition and no longer hold its records, with their committed offsets. */
   readonly retired: readonly { readonly group: string; readonly position: number }[];
 }
@@ -70,14 +74,27 @@ export function deliveries(contents: Contents, needs: Needs | undefined): Delive
         Math.max(start, rows.get('claims', claimKey({ ...source, group }))?.position ?? 0);
       const groups = need?.groups ?? [];
       const delivered = need && Math.min(partition.end, ...groups.map(positionOf));
+      const holding = groups.filter((group) => need?.yielding?.includes(group) !== true);
+      const heldFrom = need && Math.min(partition.end, ...holding.map(positionOf));
       const behind = groups
         .filter((group) => positionOf(group) < partition.end)
-        .map((group) => need?.shownAs?.get(group) ?? group);
+        .map((group) => ({ group, shownAs: need?.shownAs?.get(group) ?? group, position: positionOf(group) }));
       const retired = known.flatMap(({ group }) => {
         const position = rows.get('claims', claimKey({ ...source, group }))?.position;
         return position === undefined || groups.includes(group) ? [] : [{ group, position }];
       });
-      return { topic, partition, start, delivered, keepMs: need?.keepMs ?? 0, behind, retired };
+      return { topic, partition, start, delivered, heldFrom, keepMs: need?.keepMs ?? 0, behind, retired };
     });
   });
+}
+
+/** Names the groups with at least half of the largest backlog. One that keeps up is a little behind at most times. */
+export function furthestBehind(partitions: readonly Delivery[]): string[] {
+  const backlogs = new Map<string, number>();
+  for (const { partition, behind } of partitions) {
+    for (const { shownAs, position } of behind)
+      backlogs.set(shownAs, (backlogs.get(shownAs) ?? 0) + partition.bytesFrom(position));
+  }
+  const largest = Math.max(...backlogs.values());
+  return [...backlogs].filter(([, bytes]) => bytes >= largest / 2).map(([name]) => name);
 }

@@ -9,8 +9,8 @@ import type { Transaction } from '../journal/transaction.ts';
 import { writeError, type WriteQueue } from '../access/write-queue.ts';
 import type { Cleaner } from './cleaner.ts';
 import { isDirty, type SegmentUse } from './cleaning-plan.ts';
-import { deliveries, KNOWN_GROUPS, type Needs } from './consumers.ts';
-import { earlyStarts, retainedStarts, type Starts } from './retention.ts';
+import { deliveries, furthestBehind, KNOWN_GROUPS, type Needs } from './consumers.ts';
+import { earlyStarts, retainedStarts, sparingBacklogs, type Starts } from './retention.ts';
 import { advance, type Clock } from './running-time.ts';
 import type { Space } from './space.ts';
 
@@ -29,6 +29,7 @@ export interface HousekeeperOptions {
   readonly now: () => number;
   readonly housekeepingMs: number;
   readonly needs?: Needs | undefined;
+  readonly keepsBacklog?: ((topic: string) => boolean) | undefined;
 }
 
 interface HousekeeperParts {
@@ -54,6 +55,8 @@ export class Housekeeper {
   #hasLooked = false;
   /** This stands in for the stored clock until there is one. */
   #firstClock: Clock = { seenMs: 0, gaps: [] };
+  /** The starts that retention asked for in this pass. A topic that keeps its backlog takes them when space is short. */
+  #expired: Starts = new Map();
   readonly #toldMs = new Map<string, number>();
 
   constructor(options: HousekeeperOptions, parts: HousekeeperParts) {
@@ -147,7 +150,7 @@ export class Housekeeper {
 
   async #expire(): Promise<void> {
     const { journal, queue } = this.#parts;
-    const { now, housekeepingMs, needs = KNOWN_GROUPS } = this.#options;
+    const { now, housekeepingMs, needs = KNOWN_GROUPS, keepsBacklog } = this.#options;
     const nowMs = now();
     const clockIn = (rows: RowReader): Clock => rows.get('clock', '') ?? this.#firstClock;
     const stored = clockIn(journal.contents.rows);
@@ -158,10 +161,13 @@ export class Housekeeper {
         transaction.set('clock', '', advance(clockIn(transaction), now(), housekeepingMs));
       await queue.change(run);
     }
-    await this.#move(retainedStarts(deliveries(journal.contents, needs), clock, nowMs));
+    const partitions = deliveries(journal.contents, needs);
+    const keeping = partitions.filter(({ topic }) => keepsBacklog?.(topic.name) === true);
+    this.#expired = retainedStarts(partitions, clock, nowMs);
+    await this.#move(sparingBacklogs(this.#expired, keeping, nowMs));
   }
 
-  /** Frees delivered records if the log is too large. */
+  /** Frees records if the log is too large. */
   async #relieve(): Promise<void> {
     const { journal, space, cleaner } = this.#parts;
     const { needs, path } = this.#options;
@@ -171,7 +177,12 @@ export class Housekeeper {
     if (size <= freeAbove || !cleaner.isFree()) return;
     const wanted = { bytes: size - 0.95 * freeAbove, urgentBytes: size - freeAllAbove };
     const partitions = deliveries(journal.contents, needs);
-    const { starts, bytes, neededBytes } = earlyStarts(journal.contents, partitions, wanted);
+    const { starts, bytes, neededBytes, undeliveredBytes } = earlyStarts(
+      journal.contents,
+      partitions,
+      wanted,
+      this.#expired,
+    );
     await this.#move(starts);
     for (const { partition, start, retired } of partitions) {
       for (const { group, position } of retired) {
@@ -187,6 +198,10 @@ export class Housekeeper {
     if (neededBytes > 0) {
       const fields = { path, bytes: neededBytes, remedy: 'give the log more space' };
       this.#warn(fields, 'the log is short of space, and has freed delivered records that a restart would read again');
+    }
+    if (undeliveredBytes > 0) {
+      const fields = { path, bytes: undeliveredBytes, behind: furthestBehind(partitions).join(',') };
+      this.#warn(fields, 'the log is short of space, and has removed the oldest undelivered records');
     }
     if (starts.size > 0) await this.#clean();
   }

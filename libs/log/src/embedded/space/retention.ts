@@ -27,6 +27,25 @@ export function retainedStarts(partitions: readonly Delivery[], clock: Clock, no
   return starts;
 }
 
+/**
+ * Lowers the start of each of the partitions, so that it keeps its backlog and what the consumer of that reads again.
+ *
+ * @throws {SegmentReplaced}
+ */
+export function sparingBacklogs(starts: Starts, partitions: readonly Delivery[], nowMs: number): Starts {
+  const lowered = new Map(starts);
+  for (const delivery of partitions) {
+    const { partition, start, delivered = start, keepMs } = delivery;
+    const wanted = starts.get(partition.key);
+    if (wanted === undefined || delivered >= partition.end) continue;
+    const history = keepMs > 0 ? partition.firstAt(start, deliveredUntilMs(delivery) - keepMs, nowMs) : undefined;
+    const spared = Math.max(Math.min(wanted, delivered, history?.offset ?? Infinity), startForSize(delivery));
+    if (spared > start) lowered.set(partition.key, spared);
+    else lowered.delete(partition.key);
+  }
+  return lowered;
+}
+
 function startForSize({ topic, partition, start }: Delivery): number {
   let room = topic.retentionBytes;
   if (room === undefined) return start;
@@ -46,9 +65,12 @@ function startForSize({ topic, partition, start }: Delivery): number {
 
 export interface EarlyStarts {
   readonly starts: Starts;
+  /** The size of the delivered records that go before their retention. */
   readonly bytes: number;
   /** Of those, the bytes that might have been read again. */
   readonly neededBytes: number;
+  /** The size of the records that a consumer loses. */
+  readonly undeliveredBytes: number;
 }
 
 /** A consumer that has been stopped for hours reads back from where it stopped. Within an extent this is an estimate. */
@@ -60,37 +82,72 @@ function deliveredUntilMs({ partition, delivered = 0 }: Delivery): number {
 }
 
 /**
- * Returns the starts that free delivered records, the oldest segments' first.
+ * Returns how much the consumers that yield may lose. Their backlog keeps three quarters of all that consumers read,
+ * and an eighth of the log. So one that keeps up loses nothing when something else fills the log.
+ */
+function excessBytes(contents: Contents, partitions: readonly Delivery[], starts: Starts): number {
+  let allBytes = 0;
+  let backlogBytes = 0;
+  for (const { partition, start, delivered, heldFrom } of partitions) {
+    if (delivered === undefined || heldFrom === undefined) continue;
+    const from = starts.get(partition.key) ?? start;
+    allBytes += partition.bytesFrom(from);
+    backlogBytes += partition.bytesFrom(Math.max(from, delivered)) - partition.bytesFrom(Math.max(from, heldFrom));
+  }
+  return backlogBytes - Math.max(0.75 * allBytes, contents.bytes / 8);
+}
+
+interface Candidate extends Delivery {
+  readonly delivered: number;
+  readonly neededFromMs: number;
+}
+
+/**
+ * Returns the starts that free space. Records go in this order, and within each kind the oldest segments' go first:
+ * those that nobody needs, those past their retention, the backlog of consumers that yield, and delivered ones that
+ * might be read again.
  *
  * @param wanted `bytes` to free in all, and how many of them must go even if they are younger than their `keepMs`
+ * @param expired the starts that retention asks for
  */
 export function earlyStarts(
   contents: Contents,
   partitions: readonly Delivery[],
   wanted: { readonly bytes: number; readonly urgentBytes: number },
+  expired: Starts,
 ): EarlyStarts {
   const starts: Starts = new Map();
   const segments = contents.inOrder();
-  const expendable = partitions
-    .filter(({ start, delivered = 0 }) => delivered > start)
-    .map((delivery) => ({ ...delivery, neededFromMs: deliveredUntilMs(delivery) - delivery.keepMs }));
-  let bytes = 0;
-  const free = (goal: number, isUrgent: boolean): void => {
+  const candidates = partitions.flatMap(({ delivered, ...rest }): Candidate[] => {
+    if (delivered === undefined) return [];
+    return [{ ...rest, delivered, neededFromMs: deliveredUntilMs({ ...rest, delivered }) - rest.keepMs }];
+  });
+  let freedBytes = 0;
+  let undeliveredBytes = 0;
+  const free = (goal: number, limitOf: (candidate: Candidate, extentLastMs: number) => number): number => {
+    const before = freedBytes;
     for (const { extents } of segments) {
-      if (bytes >= goal) return;
-      for (const { partition, start, delivered = 0, neededFromMs } of expendable) {
+      if (freedBytes >= goal) break;
+      for (const candidate of candidates) {
+        const { partition, start, delivered } = candidate;
         const extent = extents.get(partition.key);
-        if (extent === undefined || (!isUrgent && extent.lastMs > neededFromMs)) continue;
+        if (extent === undefined) continue;
         const from = starts.get(partition.key) ?? start;
-        const to = Math.min(extent.to, delivered);
+        const to = Math.min(extent.to, limitOf(candidate, extent.lastMs));
         if (to <= Math.max(from, extent.from)) continue;
-        bytes += bytesFrom(extent, from) - bytesFrom(extent, to);
+        freedBytes += bytesFrom(extent, from) - bytesFrom(extent, to);
+        if (to > delivered) undeliveredBytes += bytesFrom(extent, Math.max(from, delivered)) - bytesFrom(extent, to);
         starts.set(partition.key, to);
       }
     }
+    return freedBytes - before;
   };
-  free(wanted.bytes, false);
-  const unneededBytes = bytes;
-  if (bytes < wanted.urgentBytes) free(wanted.bytes, true);
-  return { starts, bytes, neededBytes: bytes - unneededBytes };
+  const unneededBytes = free(wanted.bytes, ({ delivered, neededFromMs }, lastMs) =>
+    lastMs > neededFromMs ? 0 : delivered,
+  );
+  free(wanted.bytes, ({ partition }) => expired.get(partition.key) ?? 0);
+  const yieldedGoal = Math.min(wanted.bytes, freedBytes + excessBytes(contents, partitions, starts));
+  free(yieldedGoal, ({ delivered, heldFrom = 0 }) => (heldFrom > delivered ? heldFrom : 0));
+  const neededBytes = freedBytes < wanted.urgentBytes ? free(wanted.bytes, ({ delivered }) => delivered) : 0;
+  return { starts, bytes: unneededBytes + neededBytes, neededBytes, undeliveredBytes };
 }

@@ -6,7 +6,7 @@ import type { Logger } from '@tandem/runtime/telemetry';
 import { LogError, OUT_OF_SPACE } from '../../log-error.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { PreparedRecords } from '../access/append.ts';
-import { deliveries, type Needs } from './consumers.ts';
+import { deliveries, furthestBehind, type Needs } from './consumers.ts';
 import { type Limits, limitsFor } from './limits.ts';
 import { Reserve } from './reserve.ts';
 
@@ -184,8 +184,8 @@ export class Space {
 
   #refusal(): LogError {
     const { path, needs } = this.#options;
-    const behind = new Set(deliveries(this.#parts.journal.contents, needs).flatMap((delivery) => delivery.behind));
-    const waits = behind.size === 0 ? '' : `, and it waits for ${[...behind].join(', ')}`;
+    const behind = furthestBehind(deliveries(this.#parts.journal.contents, needs));
+    const waits = behind.length === 0 ? '' : `, and it waits for ${behind.join(', ')}`;
     const size = `it has ${this.bytes} of the ${this.limits.appends} bytes that it may take${waits}`;
     const error = new LogError('full', `cannot write to the log in "${path}": ${OUT_OF_SPACE}${size}`);
     this.#noteFull(error);

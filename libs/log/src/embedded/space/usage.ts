@@ -1,5 +1,5 @@
 import type { Contents } from '../journal/contents.ts';
-import { deliveries, type Delivery, type Needs } from './consumers.ts';
+import { deliveries, type Delivery, furthestBehind, type Needs } from './consumers.ts';
 
 export interface TopicUsage {
   readonly topic: string;
@@ -12,8 +12,10 @@ export interface TopicUsage {
   readonly oldestMs: number | undefined;
   /** All partitions are whole from this time on. It is `undefined` if none has lost a record. */
   readonly reachesBackToMs: number | undefined;
-  /** The groups that are behind. */
+  /** The groups that are furthest behind. */
   readonly waitsFor: readonly string[];
+  /** The bytes that each group has yet to take, whether or not this process knows it as a consumer. */
+  readonly backlogs?: ReadonlyMap<string, number>;
 }
 
 export interface LogUsage {
@@ -23,6 +25,8 @@ export interface LogUsage {
   readonly limitBytes: number;
   /** What that limit would be if the file system held no other files. */
   readonly soleLimitBytes?: number;
+  /** Above this size space is short, and records are freed for it. */
+  readonly shortAboveBytes?: number;
   readonly isFull: boolean;
   /** The file system has no bytes or inodes left, so the log cannot free anything by itself. */
   readonly isDiskExhausted?: boolean;
@@ -58,9 +62,19 @@ export function topicUsage(
       ),
       oldestMs: oldest.length === 0 ? undefined : Math.min(...oldest),
       reachesBackToMs: whole.length === 0 ? undefined : Math.max(...whole),
-      waitsFor: [...new Set(partitions.flatMap(({ behind }) => behind))],
+      waitsFor: furthestBehind(partitions),
+      backlogs: backlogsOf(partitions),
     };
   });
+}
+
+function backlogsOf(partitions: readonly Delivery[]): ReadonlyMap<string, number> {
+  const backlogs = new Map<string, number>();
+  for (const { partition, start, behind, retired } of partitions) {
+    for (const { group, position } of [...behind, ...retired])
+      backlogs.set(group, (backlogs.get(group) ?? 0) + partition.bytesFrom(Math.max(start, position)));
+  }
+  return backlogs;
 }
 
 function wholeFromMs(delivery: Delivery): number {

@@ -18,6 +18,8 @@ export interface EmbeddedLogOptions {
   readonly maxBytes?: number | undefined;
   /** Without it no record is freed before its retention, and a full log refuses appends to all topics. */
   readonly needs?: Needs | undefined;
+  /** Whether a topic keeps undelivered records beyond its retention time, until space is short. By default none does. */
+  readonly keepsBacklog?: ((topic: string) => boolean) | undefined;
   /** Appends fail with `unavailable` once this many bytes are queued. Default 64 MiB. */
   readonly maxWaitingBytes?: number;
   /** After a commit with concurrent writers, the next one waits at most this long for as many. Default 4. */

@@ -177,9 +177,19 @@ export class Store {
     const { space } = this;
     const { freedEarlyBytes, freedNeededBytes } = this.#housekeeper;
     const topics = topicUsage(this.journal.contents, this.#options.needs, this.#appended);
-    const limitBytes = space.limits.appends;
+    const { appends: limitBytes, freeAbove: shortAboveBytes } = space.limits;
     const { bytes, isFull, isDiskExhausted, soleLimitBytes } = space;
-    return { bytes, limitBytes, soleLimitBytes, isFull, isDiskExhausted, freedEarlyBytes, freedNeededBytes, topics };
+    return {
+      bytes,
+      limitBytes,
+      shortAboveBytes,
+      soleLimitBytes,
+      isFull,
+      isDiskExhausted,
+      freedEarlyBytes,
+      freedNeededBytes,
+      topics,
+    };
   }
 
   /** Releases one reference. The last release closes the directory. */

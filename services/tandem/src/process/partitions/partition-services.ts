@@ -1,4 +1,5 @@
 // Dedup, its audit and forward keep all their state by partition, so each thread can run them for some partitions.
+import { embeddedDriverOf } from '@tandem/admin/log/embedded';
 import { createDedup, type DedupService, dedupTopics, type SettingsRead } from '@tandem/dedup';
 import { type BookSending, createForward, type TargetConfig, targetSettings } from '@tandem/forward';
 import type { ConsumerGroups, RepartitionedLog } from '@tandem/log';
@@ -10,6 +11,7 @@ import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { dedupSettings, forwardSettings } from '../../setup/config/service-settings.ts';
 import { openLeases } from '../../setup/log/drivers.ts';
+import { backlogShare } from '../../setup/log/space.ts';
 import type { ProcessBasics } from '../assemble.ts';
 
 export interface PartitionOptions extends ProcessBasics {
@@ -38,11 +40,14 @@ export interface DedupParts {
 
 export function forwardParts(options: PartitionOptions, withRollups?: boolean): ForwardParts {
   const { config, log, groups, book, logger, metrics, version } = options;
+  const prefix = config.stream.kafka.topic_prefix;
+  const embedded = embeddedDriverOf(log);
   const service = createForward({
     log,
     groups,
     book,
-    groupPrefix: config.stream.kafka.topic_prefix,
+    groupPrefix: prefix,
+    roomUsedBy: embedded && ((group) => backlogShare(embedded.usage(), prefix, group)),
     settings: forwardSettings(config, withRollups),
     logger: logger.child({ component: 'forward' }),
     metrics,

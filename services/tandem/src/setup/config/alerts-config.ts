@@ -33,6 +33,7 @@ export const ALERTS_TANDEM_DEFAULTS: AlertsTandemConfig = {
     partitions: 8,
     encoding: 'snappy',
     samples_retention_time: 6 * 3_600_000,
+    keep_backlog: true,
     spread: [],
     kafka: {
       brokers: [],

@@ -18,6 +18,7 @@ export function idleSettings({ storage, stream, lease, rollup }: TandemConfig): 
   const cases: readonly (readonly [isIdle: boolean, where: string, needs: string])[] = [
     [stream.driver === 'embedded' && kafka.brokers.length > 0, 'stream.kafka.brokers', 'stream.driver: kafka'],
     [stream.driver === 'kafka' && storage.max_size !== undefined, 'storage.max_size', 'stream.driver: embedded'],
+    [stream.driver === 'kafka' && storage.when_full !== undefined, 'storage.when_full', 'stream.driver: embedded'],
     [lease.driver === 'embedded' && hasRedis, 'lease.redis', 'lease.driver: redis'],
     [hasIdleTls(kafka.tls), 'stream.kafka.tls', 'stream.kafka.tls.enabled: true'],
     [!usesTls(redis) && hasIdleTls(redis.tls), 'lease.redis.tls', 'lease.redis.tls.enabled: true'],

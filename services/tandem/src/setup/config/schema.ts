@@ -6,7 +6,7 @@ import { ingestSection } from '@tandem/ingest/config';
 import { UNSUPPORTED_DISCOVERIES } from '@tandem/notifier/config';
 import { isValidTenant, TENANT_RULE } from '@tandem/records';
 import { rollupSection } from '@tandem/rollup/config';
-import { type ConfigOf, duration, section, size, withForeignKeys } from '@tandem/runtime/config';
+import { type ConfigOf, derived, duration, section, size, withForeignKeys } from '@tandem/runtime/config';
 import { LOG_FORMATS, LOG_LEVELS } from '@tandem/runtime/telemetry';
 import { z } from 'zod';
 
@@ -40,6 +40,9 @@ const storageSection = section({
     .describe(
       'Largest size of the embedded log. Near it, delivered samples are freed before their retention time, and writes are refused if only undelivered ones are left. By default the free space of the disk is the limit.',
     ),
+  when_full: derived(z.enum(['refuse', 'drop-oldest']), 'refuse').describe(
+    'What happens when a store’s backlog fills the embedded log. With `refuse` senders get 503, so rules and all stores wait. With `drop-oldest` that store loses its oldest samples, and the rest goes on.',
+  ),
 });
 
 const logSection = section({

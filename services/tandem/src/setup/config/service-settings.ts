@@ -51,7 +51,12 @@ export function forwardSettings(config: TandemConfig, withRollups = forwardsRoll
       },
       clusters: clusterLabelsOf(config.dedup),
     },
-    retention: { timeMs: stream.samples_retention_time, bytes: stream.samples_retention_size },
+    retention: {
+      timeMs: stream.samples_retention_time,
+      bytes: stream.samples_retention_size,
+      keepsBacklog: stream.driver === 'embedded' && stream.keep_backlog,
+      dropsOldest: stream.driver === 'embedded' && config.storage.when_full === 'drop-oldest',
+    },
     commitIntervalMs: forward.commit_interval,
     maxRecordBytes: MAX_RECORD_BYTES,
     maxDecodedBytes: ingest.max_decoded_size,

@@ -1,5 +1,5 @@
 import { MAX_SHARDS } from '@tandem/prometheus/series';
-import { duration, section, size } from '@tandem/runtime/config';
+import { derived, duration, section, size, unlisted } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { saslSection } from './sasl-section.ts';
@@ -96,9 +96,17 @@ export const streamSection = section({
     .describe(
       'How new samples are stored in the log. `compact` takes about a quarter of the bytes of remote write 1.0 for more CPU, and only Tandem can read it. Ingest writes it once every instance can read it.',
     ),
-  samples_retention_time: duration({ min: '10m' })
-    .default(6 * 3_600_000)
-    .describe('Retention time of the topics that hold samples. On Kafka, `tandem topics apply` changes it.'),
+  samples_retention_time: derived(duration({ min: '10m' }), '6h').describe(
+    'Retention time of the topics that hold samples. If no retention is set, the embedded log keeps undelivered samples longer, until space is short. On Kafka, `tandem topics apply` changes it.',
+  ),
+  keep_backlog: unlisted(
+    z
+      .boolean()
+      .optional()
+      .describe(
+        'Whether the embedded log keeps undelivered samples beyond their retention time. By default it does if no retention is set.',
+      ),
+  ),
   samples_retention_size: size({ min: '1MiB' })
     .optional()
     .describe(
@@ -111,7 +119,17 @@ export const streamSection = section({
     ),
   spread: spreadList,
   kafka: kafkaSection,
-}).refine(({ driver, kafka }) => driver !== 'kafka' || kafka.brokers.length > 0, {
-  path: ['kafka', 'brokers'],
-  error: 'expected at least one broker with stream.driver kafka',
-});
+})
+  .refine(({ driver, kafka }) => driver !== 'kafka' || kafka.brokers.length > 0, {
+    path: ['kafka', 'brokers'],
+    error: 'expected at least one broker with stream.driver kafka',
+  })
+  .transform(({ driver, partitions, encoding, samples_retention_time: timeMs, ...rest }) => ({
+    // The hash by which instances compare their configurations depends on the order of the keys.
+    driver,
+    partitions,
+    encoding,
+    samples_retention_time: timeMs ?? 6 * 3_600_000,
+    ...rest,
+    keep_backlog: rest.keep_backlog ?? (timeMs === undefined && rest.samples_retention_size === undefined),
+  }));

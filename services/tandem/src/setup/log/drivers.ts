@@ -2,6 +2,7 @@ import { join, resolve } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 
 import { defined } from '@tandem/admin/defined';
+import { FORWARDED, isTopicOf } from '@tandem/admin/log/embedded';
 import { warnAboutNetworkFileSystem } from '@tandem/admin/log/network-file-system';
 import { InstancesTopic } from '@tandem/admin/status/instances-topic';
 import type { LeaseStore } from '@tandem/leases';
@@ -54,7 +55,10 @@ export async function openDriver(
     const access = health === undefined || isGuest ? 'write' : 'convert';
     if (health !== undefined) requireWritable(path);
     const onDiskFull = (isFull: boolean): void => health?.reportDisk(resolve(config.storage.path), isFull);
-    const common = { path, access, logger, needs, maxBytes: config.storage.max_size } as const;
+    const keepsBacklog = (topic: string): boolean =>
+      config.stream.keep_backlog &&
+      isTopicOf(config.stream.kafka.topic_prefix, ['samples', 'partials', ...FORWARDED], topic);
+    const common = { path, access, logger, needs, keepsBacklog, maxBytes: config.storage.max_size } as const;
     if (isGuest) return openEmbeddedLog({ ...common, housekeepingMs: Infinity });
     const log = await openEmbeddedLog({ ...common, onDiskFull });
     health?.watch(log, config.stream.kafka.topic_prefix);

@@ -62,6 +62,7 @@ export function needsOf(readers: Readers): Needs {
     // A layout ends only after its consumers have caught up, and they never commit to its topics again.
     const held = (groups: readonly string[], keepMs: number): Need => ({
       groups: Number(version) < readers.layoutVersion ? [] : [...new Set(groups)],
+      yielding: initial.storage.when_full === 'drop-oldest' ? groups.filter(sendsToStore) : [],
       keepMs,
       shownAs,
     });
@@ -112,6 +113,10 @@ export function needsOf(readers: Readers): Needs {
         return undefined;
     }
   };
+
+  function sendsToStore(group: string): boolean {
+    return group.startsWith(targetGroup(prefix, '')) || isReplay(group);
+  }
 
   function isReplay(group: string): boolean {
     return group.startsWith(`${prefix}forward-replay.`);

@@ -16,7 +16,7 @@ export const SPACE_METRICS = {
   }),
   undelivered: gauge({
     name: 'tandem_log_undelivered_bytes',
-    help: 'Bytes of the embedded log that a consumer has yet to read. They are never freed for space.',
+    help: 'Bytes of the embedded log that a consumer has yet to read.',
   }),
   outage: gauge({
     name: 'tandem_log_bridgeable_outage_seconds',
@@ -59,16 +59,36 @@ function total(topics: LogUsage['topics'], field: 'bytes' | 'appendedBytes' | 'u
  * Names the consumers of the largest backlog, as in `forward to mimir`. It is empty if backlogs take little room, or if
  * the disk has none for a commit, because bringing a consumer back would not help then.
  */
-export function awaitedConsumers({ topics, bytes, isDiskExhausted }: LogUsage, prefix: string): string {
-  if (isDiskExhausted === true) return '';
+export function awaitedConsumers(usage: LogUsage, prefix: string): string {
+  const { topics, bytes, isDiskExhausted } = usage;
+  if (isDiskExhausted === true || total(topics, 'undeliveredBytes') < bytes / 4) return '';
+  return laggingConsumers(usage, prefix).join(', ');
+}
+
+/** Names the consumers of the largest backlog, however small that is. */
+export function laggingConsumers({ topics }: LogUsage, prefix: string): readonly string[] {
   const [largest] = topics.toSorted((a, b) => b.undeliveredBytes - a.undeliveredBytes);
-  if (largest === undefined || total(topics, 'undeliveredBytes') < bytes / 4) return '';
   const nameOf = (group: string): string =>
     group
       .slice(prefix.length)
       .replace(/^forward\./u, 'forward to ')
       .replace(/^forward-replay\.(.*)\.\w+$/u, 'a replay to $1');
-  return largest.waitsFor.map(nameOf).sort().join(', ');
+  return largest?.waitsFor.map(nameOf).sort() ?? [];
+}
+
+/**
+ * Returns how much of its room a backlog takes. Space is short at about 1.
+ *
+ * @param group whose backlog it is. Without it, all that is undelivered counts.
+ */
+export function backlogShare(usage: LogUsage, prefix: string, group?: string): number {
+  const { topics, limitBytes, shortAboveBytes = limitBytes } = usage;
+  const bytes =
+    group === undefined
+      ? total(topics, 'undeliveredBytes')
+      : topics.reduce((sum, { backlogs }) => sum + (backlogs?.get(group) ?? 0), 0);
+  // If state or other files leave no room, the few records of a consumer that keeps up are not what fills the log.
+  return bytes / Math.max(shortAboveBytes - stateBytes(usage, prefix), usage.bytes / 8, 1);
 }
 
 /** Long windows may take half of the log, and more as long as a quarter of it stays free for samples. */
