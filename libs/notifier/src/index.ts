@@ -4,3 +4,4 @@ export { Notifier } from './notifier.ts';
 export { alertIdOf, outgoingLabels, recordOf, withTenant } from './outgoing-labels.ts';
 export { Pace } from './pace.ts';
 export type { NotifierSettings } from './settings.ts';
+export { type Trouble, TroubleSender, type TroubleSettings } from './trouble-sender.ts';

@@ -57,6 +57,8 @@ interface View {
   readonly board: Pick<AlertBoard, 'groups' | 'isStopped'>;
   readonly clusters: Pick<ClusterActivity, 'byId'>;
   readonly settings: NotifierSettings;
+  /** Rules do not see the present then, and a silence is not the cluster's fault. */
+  readonly isLogFull?: boolean;
 }
 
 /** Decides what to say: the alerts of the rules, and one for each silent cluster. */
@@ -65,6 +67,7 @@ export class Notices {
   #startedAtMs: number;
   /** The number of alerts that fire as they last did, because their cluster is silent or behind. */
   held = 0;
+  #fullAtMs = -Infinity;
   #silentAtMs: number | undefined;
   /** When each cluster was last reported as silent, by its hash. */
   readonly #reportedAtMs: Map<number, number>;
@@ -90,6 +93,8 @@ export class Notices {
     const notices: Notice[] = [];
     this.held = 0;
     this.#startedAtMs = Math.min(this.#startedAtMs, nowMs);
+    const { isLogFull = false } = view;
+    this.#fullAtMs = isLogFull ? nowMs : Math.min(this.#fullAtMs, nowMs);
     for (const group of view.board.groups) {
       if (group.announced.size === 0) continue;
       const { tenant, timeMs: evaluatedAtMs, intervalMs, appendedAtMs } = group.present;
@@ -116,7 +121,8 @@ export class Notices {
           confirmedAtMs: announced.confirmedAtMs,
           isHeld: isStopped || announced.awaitsCluster,
           page: () => whyPage(labels, tenant, firedAtMs),
-          isLate: isGroupLate || announced.confirmedAtMs < appendedAtMs || (isMissing && isDeadMansSwitch),
+          isLate:
+            isGroupLate || announced.confirmedAtMs < appendedAtMs || ((isMissing || isLogFull) && isDeadMansSwitch),
           isDeadMansSwitch,
           end: endedAtMs === undefined ? undefined : { resolvedAtMs, endedAtMs, isRepeated },
         });
@@ -132,7 +138,9 @@ export class Notices {
     const firedAtMs = heardAtMs + afterMs;
     const { aliveAtMs, silentAtMs = -Infinity, silentHashes } = this.#before;
     const hadSilent = silentAtMs > aliveAtMs - DELIVERY_MS && (silentHashes?.includes(hashOf(id)) ?? true);
-    const isSilent = isCovered(activity, settings) && unheardMs >= afterMs;
+    // A sender that was refused gets the whole time again. An alert that fires already goes on.
+    const wasRefused = nowMs - this.#fullAtMs < afterMs && !hadSilent && !this.#reportedAtMs.has(hashOf(id));
+    const isSilent = isCovered(activity, settings) && unheardMs >= afterMs && !wasRefused;
     const hasReturned = unheardMs === 0 && heardAtMs > silentAtMs - afterMs;
     const mayHaveFired = hadSilent && hasReturned && nowMs - this.#startedAtMs < DELIVERY_MS;
     if (!isSilent && !mayHaveFired) return [];
@@ -154,18 +162,27 @@ export class Notices {
       annotations: labelsOf(Object.entries(annotations)),
       page: () => '#/pairs',
       firedAtMs,
-      announcedAtMs: nowMs,
-      evaluatedAtMs: nowMs,
-      intervalMs: 0,
-      confirmedAtMs: nowMs,
-      isLate: false,
-      isDeadMansSwitch: false,
+      ...builtInAt(nowMs),
     };
     if (isSilent) return [notice];
     const atMs = this.#startedAtMs;
     const end = { resolvedAtMs: Math.max(atMs, heardAtMs), endedAtMs: atMs, isRepeated: false };
     return [{ ...notice, firedAtMs: atMs - 1, announcedAtMs: -Infinity, end }];
   }
+}
+
+/** An alert that no rule produces is confirmed in each round. */
+export function builtInAt(
+  nowMs: number,
+): Omit<Notice, 'id' | 'tenant' | 'labels' | 'annotations' | 'page' | 'firedAtMs'> {
+  return {
+    announcedAtMs: nowMs,
+    evaluatedAtMs: nowMs,
+    intervalMs: 0,
+    confirmedAtMs: nowMs,
+    isLate: false,
+    isDeadMansSwitch: false,
+  };
 }
 
 /** Whether the built-in alert fires for a cluster, or will if its silence goes on. */

@@ -26,6 +26,8 @@ export interface TermOptions {
   readonly settings: () => NotifierSettings;
   /** Finds Tandem's own alerts service. */
   readonly ownService: Discovery;
+  /** Whether senders are refused for lack of space. */
+  readonly isLogFull?: () => boolean;
   readonly userAgent: string;
   readonly environment: Environment;
   readonly logger: Logger;
@@ -110,17 +112,18 @@ export class Term {
   }
 
   #round(): void {
-    const { board, clock, metrics, ownService, userAgent, environment } = this.#options;
+    const { board, clock, metrics, isLogFull } = this.#options;
     const settings = this.#options.settings();
     const { alerting, isEnabled } = settings;
     if (alerting !== this.#followed && hasOtherDestinations(this.#followed, alerting)) {
-      const context = { userAgent, environment, now: () => clock.now() };
-      const others = alerting.alertmanagers.flatMap((config) => alertmanagerDiscoveries(config, context));
-      this.#destinations.follow([...(alerting.own_service ? [ownService] : []), ...others]);
+      this.#destinations.follow(discoveriesOf(alerting, this.#options));
     }
     this.#followed = alerting;
     const nowMs = clock.now();
-    const notices = this.#notices.current({ board, settings, clusters: this.#activity }, nowMs);
+    const notices = this.#notices.current(
+      { board, settings, clusters: this.#activity, isLogFull: isLogFull?.() === true },
+      nowMs,
+    );
     this.#destinations.send(notices, settings);
     if (isEnabled) this.#handover = this.#notices.handover(nowMs);
     metrics.held.set(this.#notices.held);
@@ -156,8 +159,22 @@ export class Term {
   }
 }
 
+export function discoveriesOf(
+  alerting: NotifierConfig,
+  {
+    ownService,
+    userAgent,
+    environment,
+    clock,
+  }: Pick<TermOptions, 'ownService' | 'userAgent' | 'environment' | 'clock'>,
+): readonly Discovery[] {
+  const context = { userAgent, environment, now: () => clock.now() };
+  const others = alerting.alertmanagers.flatMap((config) => alertmanagerDiscoveries(config, context));
+  return [...(alerting.own_service ? [ownService] : []), ...others];
+}
+
 /** A reload that leaves them alone must not depend on DNS answering at that moment. */
-function hasOtherDestinations(before: NotifierConfig | undefined, after: NotifierConfig): boolean {
+export function hasOtherDestinations(before: NotifierConfig | undefined, after: NotifierConfig): boolean {
   return (
     before === undefined || changedKeys(before, after).some((key) => ['alertmanagers', 'own_service'].includes(key))
   );

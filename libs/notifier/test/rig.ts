@@ -73,6 +73,7 @@ export class Rig {
   settings: NotifierSettings;
   config: Destination['config'] = { alert_relabel_configs: [], survive_outages: false };
   isDown = false;
+  isLogFull = false;
   isDedupAway = false;
   isConfigured: (ruleKey: string | undefined, group: string) => boolean = () => true;
   heirs = new Heirs([]);
@@ -175,7 +176,7 @@ export class Rig {
       byId: new Map(all.map((activity) => [activity.cluster, activity])),
     };
     board.tick(nowMs);
-    const view = { board, settings: this.settings, clusters };
+    const view = { board, settings: this.settings, clusters, isLogFull: this.isLogFull };
     await sender.round(notices.current(view, nowMs), this.settings, { nowMs, signal: new AbortController().signal });
     this.#handover = notices.handover(nowMs);
     this.#committed = new Map([0, 1].map((partition) => [partition, board.neededFrom(partition)]));

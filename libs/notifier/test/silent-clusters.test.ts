@@ -92,3 +92,23 @@ describe('no cluster is called silent', () => {
     expect(rig.changes).toEqual([]);
   });
 });
+
+describe('while the log is full', () => {
+  test('the dead man’s switch ends although rules go on, and no cluster gets the blame', async () => {
+    const rig = rigWithSilence(630);
+    await rig.evaluate(100, [DISK, WATCHDOG]);
+    rig.isLogFull = true;
+    await rig.evaluate(600, [DISK, WATCHDOG]);
+    rig.isLogFull = false;
+    await rig.evaluate(800, [DISK, WATCHDOG]);
+    expect(rig.changes.slice(2)).toEqual(['322 expired Watchdog,eu', '601 firing Watchdog,eu']);
+  });
+
+  test('a cluster that was silent before stays so', async () => {
+    const rig = rigWithSilence();
+    await rig.run(300);
+    rig.isLogFull = true;
+    await rig.run(900);
+    expect(rig.changes).toEqual([`220 firing ${SILENT}`]);
+  });
+});

@@ -82,6 +82,7 @@ export const REPORTED = [
   'tandem_log_expired_positions_total',
   'tandem_log_replaced_topics_total',
   'tandem_config_last_reload_successful',
+  'tandem_config_refused_at_start',
   'tandem_config_awaiting_restart',
   'alertmanager_config_last_reload_successful',
   'alertmanager_notifications_failed_total',

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import { createMetrics, type LogFields, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { LagWatch } from '../src/lag-watch.ts';
+import { LagWatch, nearestLimit } from '../src/lag-watch.ts';
 import { FORWARD_METRICS } from '../src/metrics.ts';
 import { pass, Rig, scrape, useFakeClock } from './queue/rig.ts';
 import { FAILED } from './queue/store.ts';
@@ -73,4 +73,14 @@ test('loss to retention is logged once when it begins, while the target is still
   await linesAfterRemoving(0);
   // The first records are in memory, and will still be delivered.
   expect([await linesAfterRemoving(4), await linesAfterRemoving(20), await linesAfterRemoving(30)]).toEqual([0, 1, 1]);
+});
+
+test.each([
+  ['a set retention counts alone', {}, 0.3, 0.9, 0.3],
+  ['an old backlog is safe on an empty disk', { keepsBacklog: true }, 2, 0.1, 0.1],
+  ['a young one is safe on a full disk', { keepsBacklog: true }, 0.1, 1, 0.1],
+  ['it is not if the oldest are dropped', { keepsBacklog: true, dropsOldest: true }, 0.1, 1, 1],
+  ['a set retention still counts then', { dropsOldest: true }, 0.9, 0.1, 0.9],
+])('%s', (_, retention, byTime, byRoom, ratio) => {
+  expect(nearestLimit(retention, { byTime, byRoom, bySize: 0 }).ratio).toBe(ratio);
 });

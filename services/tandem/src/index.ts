@@ -16,3 +16,4 @@ export { SPACE_METRICS } from './setup/log/space.ts';
 export { EXPOSURE_METRICS } from '@tandem/access';
 export { OPERATIONS } from './catalogue.ts';
 export { routeName } from '@tandem/admin/operation/operation';
+export { REFUSED_FILE_METRICS } from './process/refused-files.ts';

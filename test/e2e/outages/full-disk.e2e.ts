@@ -15,6 +15,7 @@ import { requires } from '@tandem/testing/suites';
 
 import { write, type WriteResponse } from '../../harness/load/write-request.ts';
 import { MIB } from '../../harness/measure/process-usage.ts';
+import { PageSink } from '../../harness/servers/page-sink.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 
@@ -26,25 +27,29 @@ const describeWith = await requires(smallFileSystem);
 describeWith('tandem up whose disk is full', () => {
   const folder = tempDir('full-disk');
   const data = join(folder.path, 'data');
+  const pager = new PageSink();
   let target: Recorder;
   let tandem: TandemPeer;
 
   beforeAll(async () => {
     await mkdir(data);
     target = await new Recorder().start();
+    await pager.start();
+    await writeFile(join(folder.path, 'routes.yml'), pager.routes);
     tandem = await launchTandem({
       command: 'up',
       dir: folder.path,
       runWith: withSmallFileSystem(data, 24 * MIB),
       config: `
 storage: { path: data }
+alerts: { config_file: routes.yml }
 ${forwardTo({ recorder: target })}
 `,
     });
   });
   afterAll(async () => {
     await tandem.stop();
-    await Promise.all([target.stop(), folder.remove()]);
+    await Promise.all([target.stop(), pager.stop(), folder.remove()]);
   });
 
   test('senders get 503 until there is space, and exactly the acknowledged samples come out in order', async () => {
@@ -65,6 +70,8 @@ ${forwardTo({ recorder: target })}
       expect({ status, text }).toEqual({ status: 503, text: 'the log cannot accept the request right now: full\n' });
       expect(Number(headers.get('retry-after'))).toBeGreaterThan(0);
     }
+    for (const alertname of ['TandemLogFilling', 'TandemLogFull'])
+      await pager.untilTold({ alertname, consumer: 'forward to recorder' });
 
     await rm(ballast);
     await until(async () => (await readiness()) === 'Tandem is ready.\n', { what: 'readiness without any writes' });

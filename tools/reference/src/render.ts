@@ -34,6 +34,7 @@ import {
   MOST_USED,
   OPERATIONS,
   routeName,
+  REFUSED_FILE_METRICS,
   SPACE_METRICS,
   THREAD_METRICS,
 } from '@tandem/tandem';
@@ -77,6 +78,7 @@ function metricsPage(): Page {
       LOG_METRICS,
       BODY_METRICS,
       SPACE_METRICS,
+      REFUSED_FILE_METRICS,
       ENCODING_METRICS,
       BUILD_METRICS,
     ],

@@ -21,7 +21,8 @@ export interface SharedTable<T> {
 
 /** @throws {LogError} as `openEmbeddedLog` does */
 export async function openSharedTable<T>(options: EmbeddedLogOptions, name: string): Promise<SharedTable<T>> {
-  const store = await openStore(options);
+  // A process that opens only a table does not know whether undelivered records may expire.
+  const store = await openStore({ keepsBacklog: () => true, ...options });
   const table = `shared/${name}` as const;
   const rows = (): Map<string, T> => new Map(store.rows.all(table) as ReadonlyMap<string, T>);
   const watches = new Set<(commits: readonly WrittenCommit[] | undefined) => void>();

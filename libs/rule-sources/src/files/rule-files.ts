@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
 import { filesMatching, globFiles, yamlFilesAt } from '@tandem/admin/glob';
+import { readOnce } from '@tandem/admin/last-good';
 import { type ReadAggregation, readStreamAggregation } from '@tandem/aggregates/stream';
 import { oddCharacters } from '@tandem/go/yaml';
 import { prometheusOffsetOf, readRuleFile } from '@tandem/rules/files';
@@ -57,7 +58,7 @@ function perClusterTest(
 ): (group: RuleGroup) => boolean {
   if (patterns.length + names.length === 0) return () => false;
   const files = new Set(readAll('per_cluster.files', patterns, seen, (_, file) => ({ ok: true, value: file })));
-  const known = new Set(loaded.flatMap((pattern) => once(seen?.files, pattern, expandPattern)));
+  const known = new Set(loaded.flatMap((pattern) => readOnce(seen?.files, pattern, expandPattern)));
   const problems = [
     ...[...files].filter((file) => !known.has(file)).map((file) => `files: ${file} is not among rollup.rule_files`),
     ...names
@@ -137,21 +138,15 @@ function readAll<T>(
     }
   };
   const readOne = (file: string): readonly T[] => {
-    const outcome = read(once(seen?.texts, file, readTextFile), file);
+    const outcome = read(readOnce(seen?.texts, file, readTextFile), file);
     if (outcome.ok) return [outcome.value];
     problems.push(...outcome.problems.map(({ line, column, message }) => `${file}:${line}:${column}: ${message}`));
     return [];
   };
-  const files = new Set(patterns.flatMap((pattern) => orProblem(() => once(seen?.files, pattern, expandPattern))));
+  const files = new Set(patterns.flatMap((pattern) => orProblem(() => readOnce(seen?.files, pattern, expandPattern))));
   const values = [...files].flatMap((file) => orProblem(() => readOne(file)));
   if (problems.length > 0) throw CommandExit.usage(problems.join('\n'));
   return values;
-}
-
-function once<T>(known: Map<string, T> | undefined, key: string, read: (key: string) => T): T {
-  const value = known?.get(key) ?? read(key);
-  known?.set(key, value);
-  return value;
 }
 
 /**

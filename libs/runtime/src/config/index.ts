@@ -8,6 +8,7 @@ export {
   type ConfigSources,
   type DeepReadonly,
   parseConfig,
+  peekConfig,
 } from './parse-config.ts';
 export { formatDuration, parseDuration } from './duration.ts';
 export { parseTime } from './point-in-time.ts';

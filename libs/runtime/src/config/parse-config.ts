@@ -83,6 +83,20 @@ export function parseConfig<Schema extends z.ZodType>(
   return { ok: true, config: deepFreeze(result.data), file: file?.file, warnings };
 }
 
+/** Returns the file of a configuration that may be invalid, and the value of one key as it is written, if it is found. */
+export function peekConfig(
+  schema: z.ZodType,
+  sources: ConfigSources,
+  path: readonly string[],
+): { readonly file: string | undefined; readonly value: unknown } {
+  const keys = settableKeys(schema);
+  const flags = readFlags(keys, sources.argv);
+  const file = readSource(schema, sources, flags, []);
+  const assignments = [...readEnv(keys, sources.env).assignments, ...flags.assignments];
+  const assigned = assignments.findLast((assignment) => assignment.path.join('.') === path.join('.'));
+  return { file: file?.file, value: assigned?.text ?? file?.peek(path) };
+}
+
 function readSource(
   schema: z.core.$ZodType,
   sources: ConfigSources,

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import path from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
+import { readOnce, type SeenFiles } from '@tandem/admin/last-good';
 import type { MatcherMode } from '@tandem/alertmanager';
 import { type AlertmanagerConfig, readAlertmanagerConfig } from '@tandem/alertmanager/config';
 import type { Templates } from '@tandem/alertmanager/templates';
@@ -32,8 +33,8 @@ export interface AlertsConfigFile {
  *
  * @throws {TandemError} `TANDEM_ALERTS_CONFIG`, listing every problem with its position
  */
-export function readAlertsConfigFile(file: string, mode: MatcherMode): AlertsConfigFile {
-  const checked = checkAlertsFile(file, mode);
+export function readAlertsConfigFile(file: string, mode: MatcherMode, seen?: SeenFiles): AlertsConfigFile {
+  const checked = checkAlertsFile(file, mode, seen);
   const { config, templates, text, warnings } = checked;
   if (config === undefined || templates === undefined || !isUsable(checked)) {
     throw new TandemError('TANDEM_ALERTS_CONFIG', [...checked.problems, ...checked.templateProblems].join('; '));
@@ -46,14 +47,17 @@ export function readAlertsConfigFile(file: string, mode: MatcherMode): AlertsCon
  *
  * @throws {CommandExit} 2, listing every problem
  */
-export function validateAlertsConfig({
-  alerts,
-}: {
-  readonly alerts: { readonly config_file?: string | undefined };
-}): readonly string[] {
+export function validateAlertsConfig(
+  {
+    alerts,
+  }: {
+    readonly alerts: { readonly config_file?: string | undefined };
+  },
+  seen?: SeenFiles,
+): readonly string[] {
   if (alerts.config_file === undefined) return [];
   try {
-    const { config, warnings } = readAlertsConfigFile(alerts.config_file, 'default');
+    const { config, warnings } = readAlertsConfigFile(alerts.config_file, 'default', seen);
     checkIntegrations(config);
     return warnings;
   } catch (error) {
@@ -81,10 +85,10 @@ export interface CheckedFile {
 }
 
 /** Checks an alertmanager.yml and its templates. It never throws: read errors are returned as problems. */
-export function checkAlertsFile(file: string, mode: MatcherMode): CheckedFile {
+export function checkAlertsFile(file: string, mode: MatcherMode, seen?: SeenFiles): CheckedFile {
   let text: string;
   try {
-    text = readTextFile(file);
+    text = readOnce(seen?.texts, file, readTextFile);
   } catch (error) {
     return { file, text: '', config: undefined, problems: [describeError(error)], templateProblems: [], warnings: [] };
   }
@@ -99,6 +103,7 @@ export function checkAlertsFile(file: string, mode: MatcherMode): CheckedFile {
   const { templates, problems: templateProblems } = loadTemplates(
     outcome.config.templates,
     outcome.config.global.authored_labels,
+    seen,
   );
   return {
     file,

@@ -1,4 +1,5 @@
 import { BadPattern, globFiles } from '@tandem/admin/glob';
+import { readOnce, type SeenFiles } from '@tandem/admin/last-good';
 import { type TemplateFile, Templates } from '@tandem/alertmanager/templates';
 import { readTextFile } from '@tandem/runtime/config/text-file';
 import { describeError } from '@tandem/runtime/errors';
@@ -10,12 +11,19 @@ interface LoadedTemplates {
 }
 
 /** Reads template files in order. A pattern without matches is not an error, because the files may be added later. */
-export function loadTemplates(patterns: readonly string[], authoredLabels?: readonly string[]): LoadedTemplates {
+export function loadTemplates(
+  patterns: readonly string[],
+  authoredLabels?: readonly string[],
+  seen?: SeenFiles,
+): LoadedTemplates {
   const now = (): number => Date.now();
   const problems: string[] = [];
   const read = (pattern: string): readonly TemplateFile[] => {
     try {
-      return globFiles(pattern).map((name) => ({ name, text: readTextFile(name) }));
+      return readOnce(seen?.files, pattern, globFiles).map((name) => ({
+        name,
+        text: readOnce(seen?.texts, name, readTextFile),
+      }));
     } catch (error) {
       problems.push(`${pattern}: ${error instanceof BadPattern ? error.message : describeError(error)}`);
       return [];

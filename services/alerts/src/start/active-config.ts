@@ -1,4 +1,5 @@
 import { filesMatching } from '@tandem/admin/glob';
+import { type FilesVersion, type LastGood, unreadVersion } from '@tandem/admin/last-good';
 import { buildRoutes, type MatcherMode, type Route } from '@tandem/alertmanager';
 import { routeSpec } from '@tandem/alertmanager/config';
 import { formatPrometheusDuration } from '@tandem/go/time';
@@ -16,6 +17,8 @@ import { type AlertsConfigFile, readAlertsConfigFile } from '../setup/alerts-fil
 
 interface AlertsConfigurationOptions {
   readonly file: string;
+  /** Its keys are the path of alertmanager.yml. */
+  readonly lastGood?: LastGood<string> | undefined;
   readonly matcherMode: MatcherMode;
   readonly externalUrl: string;
   readonly version: string;
@@ -27,6 +30,12 @@ interface AlertsConfigurationOptions {
   readonly onIntegrations: (byReceiver: Integrations['byReceiver']) => void;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
+}
+
+interface OpenedVersion {
+  readonly version: FilesVersion<string>;
+  readonly file: AlertsConfigFile;
+  readonly integrations: Integrations;
 }
 
 /**
@@ -42,14 +51,17 @@ export class ActiveAlertsConfig {
   readonly #closing = new Set<Promise<void>>();
   readonly initial: AlertsConfig;
 
-  /** @throws {TandemError} if the configuration is invalid */
+  /** @throws {TandemError} if the configuration is invalid, and no good version is known */
   constructor(options: AlertsConfigurationOptions) {
     this.#options = options;
     this.#metrics = options.metrics.instruments(CONFIGURATION_METRICS);
     try {
-      const file = readAlertsConfigFile(options.file, options.matcherMode);
-      this.#integrations = this.#createIntegrations(file);
-      this.initial = this.#activate(file);
+      const { lastGood, file, logger } = options;
+      const opened = lastGood?.load(file, (version) => this.#open(version)) ?? this.#open(unreadVersion(file));
+      this.#integrations = opened.integrations;
+      this.initial = this.#activate(opened.file);
+      if (lastGood?.refusal === undefined) lastGood?.accept(opened.version, logger);
+      else this.#metrics.lastReloadSuccessful.set(0);
     } catch (cause) {
       throw new TandemError('TANDEM_ALERTS_CONFIG', 'error loading configuration file', { cause });
     }
@@ -77,13 +89,14 @@ export class ActiveAlertsConfig {
   }
 
   #reload(service: Pick<AlertsService, 'reload'>): ReloadAnswer {
-    const { file, logger, matcherMode } = this.#options;
+    const { file, logger, lastGood } = this.#options;
     logger.info({ file }, 'Loading configuration file');
     try {
-      const config = readAlertsConfigFile(file, matcherMode);
+      const opened = this.#open(unreadVersion(file));
       const previous = this.#integrations;
-      this.#integrations = this.#createIntegrations(config);
-      service.reload(this.#activate(config));
+      this.#integrations = opened.integrations;
+      service.reload(this.#activate(opened.file));
+      lastGood?.accept(opened.version, logger);
       this.#retire(previous);
       logger.info({ file }, 'Completed loading of configuration file');
       return { ok: true, applied: [file], restart: [] };
@@ -99,6 +112,11 @@ export class ActiveAlertsConfig {
   #retire(integrations: Integrations): void {
     const closing: Promise<void> = integrations.close().finally(() => this.#closing.delete(closing));
     this.#closing.add(closing);
+  }
+
+  #open(version: FilesVersion<string>): OpenedVersion {
+    const file = readAlertsConfigFile(version.keys, this.#options.matcherMode, version.seen);
+    return { version, file, integrations: this.#createIntegrations(file) };
   }
 
   #createIntegrations({ config, templates }: AlertsConfigFile): Integrations {

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 
 import { defined } from '@tandem/admin/defined';
+import type { LastGood } from '@tandem/admin/last-good';
 import type { ConditionalLabelDrop } from '@tandem/alertmanager';
 import { type Log, topicName } from '@tandem/log';
 import { type Component, onStop, Supervisor } from '@tandem/runtime/lifecycle';
@@ -33,6 +34,7 @@ interface AlertsHost {
   readonly config: {
     readonly stream: { readonly driver: string; readonly kafka: { readonly topic_prefix: string } };
   };
+  readonly lastGood?: LastGood<string> | undefined;
   readonly isTls?: boolean;
   /** Omitted if the process serves `/-/ready` itself. */
   readonly readiness?: ReadinessCheck;
@@ -60,6 +62,8 @@ export interface AlertsParts {
   readonly routes: readonly Route[];
   /** Replaces the tenant replica labels that are dropped from incoming alerts. */
   readonly dropBeside: (labels: readonly ConditionalLabelDrop[]) => void;
+  /** Takes alerts as the API does, also while the log is unavailable. */
+  readonly putAlerts: AlertsService['backend']['putAlerts'];
   /** Passes once the service notifies. */
   readonly readiness: ReadinessCheck;
 }
@@ -110,6 +114,7 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
         version,
       }),
     ],
+    putAlerts: (posted) => service.backend.putAlerts(posted),
     files: () => configuration.files(),
     reload: () => configuration.reload(service),
     secretFiles: () => configuration.secretFiles(),
@@ -119,11 +124,12 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
 }
 
 function createActiveConfig(
-  { file, log, config, topicPrefix, web, settings, logger, metrics }: AlertsPartsOptions,
+  { file, lastGood, log, config, topicPrefix, web, settings, logger, metrics }: AlertsPartsOptions,
   notifications: NotificationMetrics,
 ): ActiveAlertsConfig {
   return new ActiveAlertsConfig({
     file,
+    lastGood,
     matcherMode: settings.matcherMode,
     externalUrl: web.externalUrl,
     version: COMPATIBLE_VERSION,

@@ -36,6 +36,8 @@ const isRetried = ({ labels }: InstanceSeries): boolean =>
 const hasLost = ({ labels: { target } }: InstanceSeries, facts: Facts): boolean =>
   target !== undefined && lossFindings(facts, target).length > 0;
 
+const MEND_FILES = 'Run "tandem check config" and "tandem check alerts", fix what they report, and reload.';
+
 const LOST_RECORDS: readonly MetricName[] = [
   'tandem_dedup_lost_to_retention_records_total',
   'tandem_forward_lost_to_retention_records_total',
@@ -421,11 +423,27 @@ const ROWS: readonly Row[] = [
     remedy: 'Run "tandem topics create", and grant ingest Read on the topic instances.',
   },
   {
+    metrics: ['tandem_config_refused_at_start'],
+    when: ({ labels }) => labels['runs'] === 'nothing',
+    health: 'failing',
+    problem: (list) => `Tandem runs without ${list('files')}, whose files were invalid at its start.`,
+    remedy: MEND_FILES,
+    link: '#/system',
+  },
+  {
+    metrics: ['tandem_config_refused_at_start'],
+    when: ({ labels }) => labels['runs'] === 'last-good',
+    health: 'failing',
+    problem: (list) => `The files of ${list('files')} were invalid at the start, so their last good version runs.`,
+    remedy: MEND_FILES,
+    link: '#/system',
+  },
+  {
     metrics: ['tandem_config_last_reload_successful', 'alertmanager_config_last_reload_successful'],
     when: isZero,
     health: 'warning',
-    problem: () => 'The last reload failed, so a restart would fail too.',
-    remedy: 'Run "tandem check config" and "tandem check alerts", fix what they report, and reload.',
+    problem: () => 'The last reload failed, so the files are not what runs.',
+    remedy: MEND_FILES,
     link: '#/system',
   },
 ];

@@ -35,7 +35,7 @@ export async function checkConfig(
   // A tenant's mistake does not keep Tandem from starting.
   if (hasRuleSets(loaded.config.rollup)) warnings.push(...new SetPlanner(loaded.config).problemsOfSets());
   for (const warning of warnings) console.error(`warning: ${warning}`);
-  if (hasUndecidedFullLog(loaded.config)) console.error(FULL_LOG_NOTE);
+  if (!print && hasUndecidedFullLog(loaded.config)) console.error(FULL_LOG_NOTE);
   if (print) console.log(printConfig(tandemSchema, loaded.config));
   else console.log(`${loaded.file ?? 'the defaults, flags and environment'}: ok`);
   return 0;

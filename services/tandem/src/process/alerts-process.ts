@@ -1,5 +1,6 @@
 import { guardEntrance, openWebSecurity, refusingForgedPosts, reportExposure } from '@tandem/access';
 import { defined } from '@tandem/admin/defined';
+import { LastGood } from '@tandem/admin/last-good';
 import type { AlertsCommandLine } from '@tandem/alerts/flags';
 import { ALERTS_TOPICS, alertsReloadRoute, createAlertsParts, optionsFromFlags } from '@tandem/alerts/start';
 import { topicName, type TopicSettings, topicSettings } from '@tandem/log';
@@ -7,12 +8,13 @@ import type { Route } from '@tandem/runtime/server';
 import type { RootLogger } from '@tandem/runtime/telemetry';
 import { topicOptions } from '@tandem/topics/setup';
 
-import type { AlertsTandemConfig } from '../setup/config/alerts-config.ts';
+import type { LoadedAlertsTandem } from '../setup/config/alerts-config.ts';
 import type { LogConfig } from '../setup/log/drivers.ts';
 import { clientSecretFiles } from '../setup/secret-files.ts';
 import { PASSWORD_WORKER } from '../setup/security.ts';
 import { assembleProcess, processBasics, type TandemProcess } from './assemble.ts';
 import type { AlertsContext, ConsoleSite } from './context.ts';
+import { localService } from './trouble-pages.ts';
 
 /** The deadlines for the whole shutdown and for in-flight requests. Alertmanager stops within 5 s. */
 const STOP_MS = 4800;
@@ -26,7 +28,7 @@ const REQUESTS_STOP_MS = 2000;
  */
 export async function composeAlertsProcess(
   commandLine: AlertsCommandLine,
-  config: AlertsTandemConfig,
+  { config, source: configFile }: LoadedAlertsTandem,
   logger: RootLogger,
   consoleRoutes: (context: AlertsContext, site: ConsoleSite) => readonly Route[],
 ): Promise<TandemProcess> {
@@ -47,8 +49,13 @@ export async function composeAlertsProcess(
   const options = { ...processBasics(logger), config, services: ['alerts'], routePrefix };
   const { version, metrics } = options;
   return assembleProcess(options, async ({ log, health: { readiness }, stopping }) => {
-    const host = { ...options, log, readiness, isTls: security?.tls !== undefined };
-    const { dependencies, service, routes, files, reload, secretFiles } = await createAlertsParts(alerts, host);
+    const lastGood = new LastGood<string>('alerts', alerts.storagePath, alerts.file);
+    const host = { ...options, log, lastGood, readiness, isTls: security?.tls !== undefined };
+    const { dependencies, service, routes, files, reload, secretFiles, putAlerts } = await createAlertsParts(
+      alerts,
+      host,
+    );
+    if (configFile?.lastGood.refusal === undefined) configFile?.accept(logger);
     const hasDefaultCors = (flags['web.cors.origin'] ?? config.alerts.cors_origin) === undefined;
     reportExposure({ web, security, hasDefaultCors }, metrics, logger);
     const context = { log, config: () => config, localRoutes: routes, version, stopping };
@@ -72,6 +79,12 @@ export async function composeAlertsProcess(
       failOpen: [...dependencies, service],
       drainDeadlineMs: STOP_MS,
       reloadables: [{ files, reload }],
+      loadedFiles: [lastGood, ...(configFile === undefined ? [] : [configFile.lastGood])],
+      pages: {
+        troubles: () => [],
+        settings: () => Promise.resolve({ externalUrl: alerts.web.externalUrl, tenant: '' }),
+        findOwn: localService(putAlerts),
+      },
       secretFiles: () => [...ofKafka, ...(security?.secretFiles() ?? []), ...secretFiles()],
     };
   });

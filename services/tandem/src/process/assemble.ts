@@ -20,6 +20,8 @@ import { behindGate, streamGate, type StreamGateOptions } from '../setup/log/str
 import { topicWatch } from '../setup/log/topic-watch.ts';
 import { VERSION } from '../version.ts';
 import { autoReload, type Reloadable } from './auto-reload.ts';
+import { fileTroubles, type LoadedFiles, reportRefusals } from './refused-files.ts';
+import { troublePages, type TroubleSource } from './trouble-pages.ts';
 
 /** What every process is started with. */
 export interface ProcessBasics {
@@ -72,6 +74,9 @@ export interface ProcessParts {
   readonly drainDeadlineMs?: number;
   /** What SIGHUP and `reload.poll_interval` read again. */
   readonly reloadables: readonly Reloadable[];
+  readonly loadedFiles: readonly LoadedFiles[];
+  /** What the process pages for besides refused files, and whom. */
+  readonly pages: TroubleSource;
   /** Lists the certificates, passwords and tokens of the configuration in force. */
   readonly secretFiles: () => readonly SecretFiles[];
 }
@@ -132,7 +137,17 @@ async function assembleOn(
     now: Date.now,
   });
   const parts = await build({ log, health, supervisor, ownReports: reporter, stopping: stopping.signal });
-  const { beforeServer = [], failOpen, components = [], drainDeadlineMs, reloadables } = parts;
+  const { beforeServer = [], failOpen, components = [], drainDeadlineMs, reloadables, loadedFiles } = parts;
+  reportRefusals(loadedFiles, metrics, logger.child({ component: 'process' }));
+  const pages = troublePages({
+    ...parts.pages,
+    troubles: () => [...loadedFiles.flatMap(fileTroubles), ...parts.pages.troubles()],
+    supervisor,
+    logger: logger.child({ component: 'notifier' }),
+    version,
+  });
+  // Refused files are tried at each poll, as after a failed reload.
+  const loadedAfterMs = loadedFiles.some(({ refusal }) => refusal !== undefined) ? 0 : undefined;
   reportSecretFiles({
     files: parts.secretFiles,
     metrics,
@@ -158,9 +173,9 @@ async function assembleOn(
       server,
       onStop('console', () => stopping.abort()),
       reporter,
-      ...(pollIntervalMs > 0 ? [autoReload(reloadables, pollIntervalMs, supervisor)] : []),
+      ...(pollIntervalMs > 0 ? [autoReload(reloadables, pollIntervalMs, supervisor, loadedAfterMs)] : []),
       // A gate that creates the topics has to go first. That only applies to the embedded log, which is always there.
-      ...(createTopics ? [gate, ...failOpen] : [...failOpen, gate, watch]),
+      ...(createTopics ? [gate, ...failOpen, pages] : [...failOpen, pages, gate, watch]),
       ...components.map(behindGate),
     ],
     logger: logger.child({ component: 'process' }),

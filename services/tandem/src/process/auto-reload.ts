@@ -72,8 +72,13 @@ async function snapshotOf(files: readonly string[]): Promise<Snapshot> {
 }
 
 /** Polls each source by itself, so that a changed rule file does not reload the receivers. */
-export function autoReload(sources: readonly Reloadable[], intervalMs: number, supervisor: Supervisor): Component {
-  const pollers = sources.map((source) => new FilePoller(source, performance.timeOrigin));
+export function autoReload(
+  sources: readonly Reloadable[],
+  intervalMs: number,
+  supervisor: Supervisor,
+  loadedAfterMs = performance.timeOrigin,
+): Component {
+  const pollers = sources.map((source) => new FilePoller(source, loadedAfterMs));
   const stopping = new AbortController();
   const task = { name: 'auto-reload', problem: 'cannot look for changed files', signal: stopping.signal };
   return {

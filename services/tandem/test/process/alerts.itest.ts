@@ -167,7 +167,7 @@ test('up and check config exit with 2 on an invalid alertmanager.yml', async () 
     ['up', `--config.file=${file}`],
     ['check', 'config', file],
   ]) {
-    const { exit, output } = await runTandem(command);
+    const { exit, output } = await runTandem(command, { cwd: folder.path });
     expect(output).toMatch(/^alerts\.config_file: .*bad\.yml:2:1: field foo not found/u);
     expect(exit.code).toBe(2);
   }

@@ -144,3 +144,43 @@ test('a deleted key does not come back once its tombstone has expired', async ()
   await open(options);
   expect([...(await readBack(log, STATE.name)).texts.values()]).toEqual(['last']);
 });
+
+test('a backlog outlasts its retention while there is room, and then goes before an append is refused', async () => {
+  await open({ housekeepingMs: 1, keepsBacklog: (topic) => topic === SAMPLES.name });
+  await log.createTopics([SAMPLES, { ...SAMPLES, name: 'plain' }].map((topic) => ({ ...topic, retentionMs: 10_000 })));
+  for (let i = 0; i < 12; i++) await appendOne();
+  await log.append([{ ...sample('expires'), topic: 'plain' }]);
+  nowMs += 20_000;
+  await until(async () => (await log.bounds('plain', 0)).start === 1, { what: 'retention' });
+  expect((await log.bounds(SAMPLES.name, 0)).start).toBe(0);
+
+  for (let i = 0; i < 12; i++) await appendOne();
+  const { start } = await log.bounds(SAMPLES.name, 0);
+  expect(start).toBeGreaterThan(0);
+  expect(start).toBeLessThanOrEqual(12);
+  expect(fullness).toEqual([]);
+});
+
+test('a consumer that yields loses its oldest records, and one that keeps up loses none', async () => {
+  const groups = ['dead', 'healthy'];
+  await open({ needs: () => ({ groups, yielding: groups, keepMs: 5 * MINUTE }) });
+  await log.createTopics([SAMPLES]);
+  const healthy = await claimSamples(log, 'healthy');
+  for (let i = 0; i < MAX_BYTES / RECORD_BYTES; i++) {
+    const position = Math.max(0, (await appendOne()) - 2);
+    expect((await log.bounds(SAMPLES.name, 0)).start).toBeLessThanOrEqual(position);
+    await healthy.commit(position);
+  }
+  expect(fullness).toEqual([]);
+  expect(log.usage().topics).toMatchObject([{ waitsFor: ['dead'] }]);
+});
+
+test('a consumer that yields loses nothing that another one holds', async () => {
+  await open({ needs: () => ({ groups: ['store', 'rules'], yielding: ['store'], keepMs: 0 }) });
+  await log.createTopics([SAMPLES]);
+  const fill = async (): Promise<void> => {
+    for (let i = 0; i < MAX_BYTES / RECORD_BYTES; i++) await appendOne();
+  };
+  await expect(fill()).rejects.toMatchObject({ reason: 'full' });
+  expect((await log.bounds(SAMPLES.name, 0)).start).toBe(0);
+});

@@ -73,6 +73,11 @@ export class YamlSource {
     }
   }
 
+  /** Returns the value at a path, as far as that can be told in a file with problems. */
+  peek(path: KeyPath): unknown {
+    return this.#document.getIn(path);
+  }
+
   /** Returns the position (`tandem.yaml:12:3`) of a key or list item, or of its nearest existing ancestor. */
   where(path: KeyPath): string {
     let node: unknown = this.#document.contents;

@@ -6,7 +6,8 @@ import { describeError } from '@tandem/runtime/errors';
 import { EXIT_CODES, type HostProcess, logProcessWarnings, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger, type RootLogger } from '@tandem/runtime/telemetry';
 
-import { alertsTandemConfig, type AlertsTandemConfig } from '../../setup/config/alerts-config.ts';
+import { exitSoon } from '../../process/failed-start.ts';
+import { alertsTandemConfig, type LoadedAlertsTandem } from '../../setup/config/alerts-config.ts';
 import { VERSION } from '../../version.ts';
 
 const NAME = 'tandem alerts';
@@ -58,6 +59,7 @@ async function run(commandLine: AlertsCommandLine): Promise<number> {
     return await runUntilSignal(app, { logger, reload, host: UPSTREAM_EXITS });
   } catch (error) {
     logger.error({ err: describeError(error) }, 'tandem alerts exited with error');
+    exitSoon();
     return EXIT_CODES.failed;
   }
 }
@@ -66,15 +68,15 @@ async function run(commandLine: AlertsCommandLine): Promise<number> {
 async function tandemConfig(
   { values, given, prefixed }: AlertsCommandLine,
   logger: RootLogger,
-): Promise<AlertsTandemConfig> {
-  const { config, warnings } = await alertsTandemConfig({
+): Promise<LoadedAlertsTandem> {
+  const loaded = await alertsTandemConfig({
     flags: prefixed,
     file: values['tandem.config-file'],
     storagePath: given.has('storage.path') ? values['storage.path'] : undefined,
     environment: process.env,
   });
-  for (const warning of warnings) logger.warn({ warning }, 'configuration');
-  return config;
+  for (const warning of loaded.warnings) logger.warn({ warning }, 'configuration');
+  return loaded;
 }
 
 /** An incomplete shutdown still exits with 0, which is what supervisors expect from Alertmanager. */

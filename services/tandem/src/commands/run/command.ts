@@ -4,11 +4,14 @@ import { logProcessWarnings, runUntilSignal } from '@tandem/runtime/lifecycle';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import { processBasics } from '../../process/assemble.ts';
+import { exitSoon } from '../../process/failed-start.ts';
 import { followGarbagePolicy, letHeapsDouble } from '../../process/garbage-policy.ts';
 import { composeProcess } from '../../process/pipeline/compose.ts';
+import { JobFiles } from '../../process/pipeline/job-files.ts';
 import type { ProcessOptions, ServiceName } from '../../process/pipeline/service-parts.ts';
 import { RestartableProcess } from '../../process/restartable.ts';
-import { loadConfig, type LoadedConfig } from '../../setup/config/load.ts';
+import { ConfigFile } from '../../setup/config/config-file.ts';
+import { sourcesOf } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { echoesFullDisk } from '../../setup/log/health.ts';
 import { VERSION } from '../../version.ts';
@@ -27,41 +30,38 @@ function shouldRun(name: ServiceName, config: TandemConfig, requested: readonly 
 /** Runs services until SIGTERM or SIGINT, restarting them whenever the log's layout changes. */
 export async function runServices(command: RunCommand, argv: readonly string[]): Promise<number> {
   const host = new RestartableProcess(process);
-  let loaded = loadConfig(argv);
-  // A restart with an invalid file must not go back to the targets from before a reload.
-  const readConfig = (): TandemConfig => (loaded = loadConfig(argv)).config;
-  for (;;) {
-    const exitCode = await runOnce(command, loaded, readConfig, host);
-    if (!host.shouldRestart()) return exitCode;
-    loaded = reloadOrKeep(argv, loaded);
+  const source = new ConfigFile(() => sourcesOf(argv));
+  try {
+    for (;;) {
+      const exitCode = await runOnce(command, source, host);
+      if (!host.shouldRestart()) return exitCode;
+      rereadOrKeep(source);
+    }
+  } catch (error) {
+    exitSoon();
+    throw error;
   }
 }
 
 /** Keeps the previous configuration if the new one is invalid. */
-function reloadOrKeep(argv: readonly string[], previous: LoadedConfig): LoadedConfig {
+function rereadOrKeep(source: ConfigFile): void {
   try {
-    return loadConfig(argv);
+    source.reread();
+    source.lastGood.refusal = undefined;
   } catch (error) {
-    const { level, format } = previous.config.log;
+    const { level, format } = source.loaded.config.log;
     createLogger({ level, format }).error({ error }, 'invalid configuration, keeping the previous one');
-    return previous;
   }
 }
 
-async function runOnce(
-  command: RunCommand,
-  { config, file, warnings }: LoadedConfig,
-  readConfig: () => TandemConfig,
-  host: RestartableProcess,
-): Promise<number> {
+async function runOnce(command: RunCommand, source: ConfigFile, host: RestartableProcess): Promise<number> {
+  const { config, file, warnings } = source.loaded;
   const logger = createLogger({ level: config.log.level, format: config.log.format, isEcho: echoesFullDisk });
   logProcessWarnings(logger);
   for (const warning of warnings) logger.warn({ warning }, 'configuration');
-  const services = command.services.filter((name) => shouldRun(name, config, command.services));
-  if (services.includes('alerts')) {
-    const { validateAlertsConfig } = await import('@tandem/alerts/setup');
-    validateAlertsConfig(config);
-  }
+  const configured = command.services.filter((name) => shouldRun(name, config, command.services));
+  const files = new JobFiles(source);
+  const services = await files.load(configured, logger);
   logger.info(
     { version: VERSION, services: services.join(','), file, node: process.version, pid: process.pid },
     'starting',
@@ -72,7 +72,12 @@ async function runOnce(
     defaultAddress: { host: '', port: command.defaultPort },
     ...processBasics(logger),
     configFile: file,
-    readConfig,
+    readConfig: () => source.reread().config,
+    files,
+    onMended: () => {
+      logger.info({}, 'the files of a stopped service are valid now, restarting');
+      host.restart(app);
+    },
     console: command.console,
     onLayoutChange: () => {
       logger.info({}, 'the log layout has changed, restarting');

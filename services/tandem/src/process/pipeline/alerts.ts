@@ -10,7 +10,11 @@ import type { ServiceOptions } from './service-parts.ts';
 export function createSharedAlerts(options: ServiceOptions, log: Log, file: string): Promise<AlertsParts> {
   const { config, defaultAddress } = options;
   const address = config.web.listen_address ?? defaultAddress;
-  return createAlertsParts(optionsFromConfig(config, file, address, labelDrops(config)), { ...options, log });
+  return createAlertsParts(optionsFromConfig(config, file, address, labelDrops(config)), {
+    ...options,
+    log,
+    lastGood: options.files?.alerts,
+  });
 }
 
 /** Both replicas of a pair send the same alert, differing only in the replica labels. */

@@ -4,7 +4,6 @@ import { InstanceReader } from '@tandem/admin/status/instance-reader';
 import type { Instances } from '@tandem/admin/status/instances';
 import { findingsInLog } from '@tandem/doctor/process';
 import { type LogLayout, topicName } from '@tandem/log';
-import { type Reloaded, Reloader } from '@tandem/runtime/lifecycle';
 import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
 import { followSpread, layoutWatch } from '@tandem/topics/setup';
 
@@ -20,7 +19,9 @@ import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
 import { consoleRedirect } from './console-redirect.ts';
 import { EncodingSwitch } from './encoding-switch.ts';
+import { acceptingConfig, configReloads } from './file-reloads.ts';
 import { OlderReaders } from './older-readers.ts';
+import { pipelinePages } from './pages.ts';
 import { RunningConfig } from './reload.ts';
 import type { ProcessOptions } from './service-parts.ts';
 import { createServices } from './services.ts';
@@ -53,11 +54,11 @@ export async function composeProcess(options: ProcessOptions): Promise<TandemPro
 }
 
 async function pipelineParts(
-  { log, supervisor, ownReports, stopping }: ProcessCore,
+  { log, health, supervisor, ownReports, stopping }: ProcessCore,
   options: ProcessOptions,
   readers: Readers,
 ): Promise<ProcessParts> {
-  const { config, logger, metrics, version, readConfig, onLayoutChange } = options;
+  const { config, logger, metrics, version, onLayoutChange } = options;
   // This comes first because the services open handles that would keep the process alive if it failed.
   const security = await securityOf(config, logger);
   const reader = new InstanceReader({
@@ -80,7 +81,10 @@ async function pipelineParts(
     options.services.includes('ingest') ? sources : undefined,
   );
   const isTls = security?.tls !== undefined;
-  const built = await createServices({ ...options, isTls, instances, encoding: encoding.current }, log);
+  const built = await createServices(
+    { ...options, isTls, instances, encoding: encoding.current, isLogFull: health.isFull },
+    log,
+  );
   const running: RunningConfig = new RunningConfig(config, {
     ...built,
     logger,
@@ -89,11 +93,9 @@ async function pipelineParts(
   });
   readers.current = current;
   readers.rulesLookbackMs = built.rulesLookbackMs;
-  const read = (): Promise<Reloaded> => running.apply(readConfig());
-  const reloader = new Reloader({ read, logger: logger.child({ component: 'process' }), metrics, now: Date.now });
   // An error in the Tandem configuration does not affect alertmanager.yml, nor the other way round.
   const reloadables: readonly Reloadable[] = [
-    { files: () => running.files(options.configFile), reload: () => reloader.reload() },
+    configReloads(options, running),
     ...(built.alertsConfig === undefined ? [] : [built.alertsConfig]),
   ];
   const reload = (): Promise<readonly ReloadAnswer[]> => Promise.all(reloadables.map((each) => each.reload()));
@@ -150,8 +152,16 @@ async function pipelineParts(
     gate: { topics: requiredTopics(config), clustersTopic: topicName(config.stream.kafka.topic_prefix, 'clusters') },
     beforeServer: built.beforeServer,
     failOpen: built.failOpen,
-    components: [...(watch === undefined ? [] : [watch]), ...built.components, encoding, findings],
+    components: [
+      ...(watch === undefined ? [] : [watch]),
+      ...built.components,
+      encoding,
+      findings,
+      acceptingConfig(options),
+    ],
     reloadables,
+    loadedFiles: options.files?.all ?? [],
+    pages: pipelinePages({ ...options, log, isTls, config: current, putAlerts: built.putAlerts }),
     secretFiles: () => [...clientSecretFiles(current()), ...(security?.secretFiles?.() ?? []), ...built.secretFiles()],
   };
 }

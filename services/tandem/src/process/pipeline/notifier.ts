@@ -19,7 +19,12 @@ interface NotifierParts {
 }
 
 /** Builds the sender of the alerts that rules produce. */
-export function createNotifier(options: ServiceOptions, log: RepartitionedLog, rules: ActiveRules): NotifierParts {
+export function createNotifier(
+  options: ServiceOptions,
+  log: RepartitionedLog,
+  rules: ActiveRules,
+  isLogFull: () => boolean,
+): NotifierParts {
   const { logger, metrics, version, services } = options;
   let { config } = options;
   let current = notifierSettings(options);
@@ -37,6 +42,7 @@ export function createNotifier(options: ServiceOptions, log: RepartitionedLog, r
     log,
     rules,
     settings,
+    isLogFull,
     metrics,
     clock: WALL_CLOCK,
     logger: logger.child({ component: 'notifier' }),

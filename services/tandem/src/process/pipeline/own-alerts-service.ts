@@ -3,9 +3,9 @@ import { liveMembers } from '@tandem/alerts/admin';
 import { DEFAULT_ALERTS_SETTINGS } from '@tandem/alerts/flags';
 import { type RepartitionedLog, topicName } from '@tandem/log';
 import type { Destination } from '@tandem/notifier';
-import type { Label } from '@tandem/prometheus/series';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
+import { postedOf } from '../trouble-pages.ts';
 import { labelDrops } from './alerts.ts';
 
 /** Its alerts are in the log, where they outlast any restart, and so they must stay valid through one. */
@@ -32,15 +32,10 @@ export async function findOwnService({ log, config, isLocal, isExpected }: Optio
   if (cluster === undefined && isExpected) throw new Error('no instance of the alerts service is sending heartbeats');
   if (cluster === undefined) return [];
   const post: Destination['post'] = async (alerts) => {
-    const posted = alerts.map((alert) => ({
-      ...alert,
-      labels: mapOf(alert.labels),
-      annotations: mapOf(alert.annotations),
-    }));
     // Every alert from a rule has its end, so no timeout applies.
     const settings = { ...labelDrops(config()), mode: DEFAULT_ALERTS_SETTINGS.matcherMode, resolveTimeoutMs: 0 };
     const topic = topicName(prefix, 'alerts');
-    const problems = await publishAlerts(posted, {
+    const problems = await publishAlerts(postedOf(alerts), {
       log,
       topic,
       cluster,
@@ -56,8 +51,4 @@ export async function findOwnService({ log, config, isLocal, isExpected }: Optio
 async function liveCluster(log: RepartitionedLog, prefix: string): Promise<string | undefined> {
   const [member] = await liveMembers(log, prefix, Date.now());
   return member?.cluster;
-}
-
-function mapOf(labels: readonly Label[]): ReadonlyMap<string, string> {
-  return new Map(labels.map(({ name, value }) => [name, value]));
 }

@@ -1,5 +1,5 @@
 import { endOffsets } from '@tandem/admin/read-topic';
-import type { Instances } from '@tandem/admin/status/instances';
+import { type Instances, seriesOf } from '@tandem/admin/status/instances';
 import type { Log } from '@tandem/log';
 import { isBody, readHeader } from '@tandem/records';
 
@@ -9,6 +9,8 @@ interface ReceptionOptions {
   readonly topic: string;
   /** A process without ingest has to learn from the reports of the others whether one is running. */
   readonly instances: (() => Promise<Instances>) | undefined;
+  /** Only the embedded log has it. */
+  readonly isLogFull?: (() => boolean) | undefined;
   /** Unix ms. */
   readonly now: () => number;
 }
@@ -18,17 +20,26 @@ const ANSWER_MS = 2000;
 /** An ingest that writes no reports shows itself by its samples, for the longest usual scrape interval. */
 const FLOWING_MS = 60_000;
 
-/** Tells whether senders can deliver samples. They cannot while `samples` is sealed, or while no ingest is running. */
+/** Tells whether senders can deliver samples. They cannot while `samples` is sealed, the log is full or no ingest runs. */
 export class Reception {
   readonly #options: ReceptionOptions;
   #answer: { readonly atMs: number; readonly isOpen: Promise<boolean> } | undefined;
   /** Reports are optional, so their absence only counts once there have been some. */
   #hasSeenIngest = false;
+  #isReportedFull = false;
   #ends: readonly number[] | undefined;
   #grewAtMs = -Infinity;
 
   constructor(options: ReceptionOptions) {
     this.#options = options;
+  }
+
+  /** Whether senders are refused for lack of space. What another process reports of that shows at a later call. */
+  get isFull(): boolean {
+    const { isLogFull, instances } = this.#options;
+    if (isLogFull === undefined || instances === undefined) return isLogFull?.() === true;
+    this.isOpen().catch(() => undefined);
+    return this.#isReportedFull;
   }
 
   isOpen(): Promise<boolean> {
@@ -39,9 +50,12 @@ export class Reception {
   }
 
   async #ask(): Promise<boolean> {
-    const { log, topic, instances, now } = this.#options;
+    const { log, topic, instances, isLogFull, now } = this.#options;
     if (await log.isSealed(topic)) return false;
     const reports = await instances?.();
+    const disks = isLogFull === undefined ? [] : seriesOf<string>(reports?.instances ?? [], 'tandem_log_disk_full');
+    this.#isReportedFull = disks.some(({ value }) => value > 0);
+    if (this.#isReportedFull || isLogFull?.() === true) return false;
     if (reports === undefined || reports.problem?.kind === 'unusable') return true;
     const ingests = reports.instances.filter(({ report }) => report.services.includes('ingest'));
     this.#hasSeenIngest ||= ingests.length > 0;

@@ -1,16 +1,9 @@
 import { embeddedDriverOf } from '@tandem/admin/log/embedded';
 import { type RepartitionedLog, topicName } from '@tandem/log';
 import { createFederation, hasLongWindows } from '@tandem/rollup';
-import {
-  federationSettings,
-  rollupSettings,
-  ruleConfigOf,
-  rulePacker,
-  RulesApi,
-  storeSourceOf,
-} from '@tandem/rollup/setup';
+import { federationSettings, rollupSettings, rulePacker, RulesApi } from '@tandem/rollup/setup';
 import { brokenSetReport, type GroupReport } from '@tandem/rollup/status';
-import { hasRuleSets, longestLookbackOf, mayBringLongWindows, readRules, RuleSets } from '@tandem/rule-sources';
+import { hasRuleSets, longestLookbackOf, mayBringLongWindows, RuleSets } from '@tandem/rule-sources';
 import { TandemError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -18,10 +11,12 @@ import type { TandemConfig } from '../../setup/config/schema.ts';
 import { WindowsRoom } from '../../setup/log/space.ts';
 import { behindGate, logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
+import { logRefusal } from '../refused-files.ts';
 import { RollupThread } from '../rollup-thread/rollup-thread.ts';
 import { createNotifier } from './notifier.ts';
+import { type PlannedVersion, planRules } from './plan-rules.ts';
 import type { Reception } from './reception.ts';
-import { type PlannedRules, RunningRules } from './running-rules.ts';
+import { RunningRules } from './running-rules.ts';
 import type { BuiltServices, ServiceOptions } from './service-parts.ts';
 
 /** Reads wait out an outage, but a reload has to be answered. */
@@ -35,7 +30,8 @@ export function createRollupParts(
 ): Partial<BuiltServices> {
   const { config, logger, metrics, instance, instances } = options;
   const settings = rollupSettings(config);
-  const initial = planRules(config, logger);
+  const lastGood = options.files?.rules;
+  const initial = options.files?.initialRules ?? planRules(config, logger);
   const prefix = config.stream.kafka.topic_prefix;
   const common = { log, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
   const room = new WindowsRoom(prefix);
@@ -65,11 +61,9 @@ export function createRollupParts(
   const awaitsLongWindows = mayBringLongWindows(config.rollup);
   const federation = createFederation({ ...common, rules, settings: federationSettings(config) });
   const rulesGate = logGate('long windows', common.logger, async (signal) => {
-    const needsWindows = awaitsLongWindows || hasLongWindows(initial.rules.groups);
-    const others = needsWindows ? await fallbackRules(config, logger, signal) : undefined;
-    const planned = others ?? initial;
+    const planned = await startingRules(options, initial, signal);
     if (planned !== initial || sets !== undefined) running.reset(planned, await sets?.load(signal));
-    if (others !== undefined) return;
+    if (planned.source.longWindowProblem !== undefined) return;
     try {
       if (hasLongWindows(rules.groups) || (await hasStoredWindows(config, log, signal))) await rollup.loadParts(signal);
     } catch (error) {
@@ -77,7 +71,7 @@ export function createRollupParts(
       common.logger.warn({ error }, 'the long windows of earlier rules do not expire');
     }
   });
-  const { reload, hasAlertsApi, ...alerting } = createNotifier(options, log, rules);
+  const { reload, hasAlertsApi, ...alerting } = createNotifier(options, log, rules, () => reception.isFull);
   const { notifier } = alerting;
   const gone = hasAlertsApi ? async () => (await import('@tandem/alerts')).gone() : undefined;
   const report = async (): Promise<readonly GroupReport[]> => [
@@ -107,19 +101,37 @@ export function createRollupParts(
       const reloaded = planRules(next, logger);
       const isFirstLong = hasLongWindows(reloaded.rules.groups) && !hasLongWindows(rules.groups);
       const signal = AbortSignal.timeout(CHECK_TIMEOUT_MS);
-      const others = isFirstLong || awaitsLongWindows ? await fallbackRules(next, logger, signal) : undefined;
-      return () => running.reload(others ?? reloaded);
+      const others = isFirstLong || awaitsLongWindows ? await fallbackRules(next, reloaded, logger, signal) : undefined;
+      return () => {
+        lastGood?.accept(reloaded.version, logger);
+        return running.reload(others ?? reloaded);
+      };
     },
   };
 }
 
-function planRules(whole: TandemConfig, logger: Logger, longWindowProblem?: string): PlannedRules {
-  const config = ruleConfigOf(whole);
-  const store = storeSourceOf(whole);
-  const { cluster_label, replica_label, extra_replica_labels, overrides } = whole.dedup;
-  const labels = { cluster_label, replica_label, extra_replica_labels, overrides };
-  const source = { config, longWindowProblem, store: store && { ...store, labels } };
-  return { rules: readRules(config, logger, longWindowProblem), source };
+/** Returns the rules to start with. Only the log can tell whether those with long windows are usable. */
+async function startingRules(
+  { config, logger, files }: ServiceOptions,
+  initial: PlannedVersion,
+  signal: AbortSignal,
+): Promise<PlannedVersion> {
+  const checked = async (planned: PlannedVersion): Promise<PlannedVersion> => {
+    const needsWindows = mayBringLongWindows(config.rollup) || hasLongWindows(planned.rules.groups);
+    return (needsWindows ? await fallbackRules(config, planned, logger, signal) : undefined) ?? planned;
+  };
+  try {
+    const planned = await checked(initial);
+    if (files?.rules.refusal === undefined) files?.rules.accept(planned.version, logger);
+    return planned;
+  } catch (error) {
+    if (!(error instanceof TandemError) || files === undefined) throw error;
+    const earlier = await checked(
+      files.rules.fallBack(error, initial.version.seen, (version) => planRules(config, logger, version)),
+    );
+    logRefusal(files.rules, logger);
+    return earlier;
+  }
 }
 
 /**
@@ -130,14 +142,15 @@ function planRules(whole: TandemConfig, logger: Logger, longWindowProblem?: stri
  */
 async function fallbackRules(
   config: TandemConfig,
+  { version }: PlannedVersion,
   logger: Logger,
   signal: AbortSignal,
-): Promise<PlannedRules | undefined> {
+): Promise<PlannedVersion | undefined> {
   try {
     await requireWindowTopics(config, signal);
     return undefined;
   } catch (error) {
-    if (!(error instanceof TandemError) || config.rollup.unsupported !== 'skip') throw error;
-    return planRules(config, logger, error.message);
+    if (!(error instanceof TandemError) || version.keys.unsupported !== 'skip') throw error;
+    return planRules(config, logger, version, error.message);
   }
 }

@@ -1,4 +1,5 @@
 import type { Instances } from '@tandem/admin/status/instances';
+import type { AlertsParts } from '@tandem/alerts/start';
 import type { Encoding } from '@tandem/remote-write';
 import type { Address } from '@tandem/runtime/config';
 import type { SecretFiles } from '@tandem/runtime/secret-files';
@@ -8,6 +9,7 @@ import type { TandemConfig } from '../../setup/config/schema.ts';
 import type { ProcessBasics, ProcessParts } from '../assemble.ts';
 import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
+import type { JobFiles } from './job-files.ts';
 import type { OnTargets, ReadRules } from './reload.ts';
 
 /** Alerts run alongside the other services only if `alerts.config_file` is set. */
@@ -24,6 +26,10 @@ export interface ProcessOptions extends ProcessBasics {
   readonly configFile?: string | undefined;
   /** Reads the configuration again from its original sources. @throws {Error} listing every problem */
   readonly readConfig: () => TandemConfig;
+  /** Without it, no last good versions are kept. */
+  readonly files?: JobFiles;
+  /** Called when a service that was left out for its files can run, and the process must be rebuilt. */
+  readonly onMended?: () => void;
   /** Called when the log's layout changes and the process must be rebuilt. If omitted, the layout is not watched. */
   readonly onLayoutChange?: () => void;
   /** Builds the console's routes, if the process serves it. They take the place of a service's route with their path. */
@@ -33,6 +39,8 @@ export interface ProcessOptions extends ProcessBasics {
 export interface ServiceOptions extends ProcessOptions {
   /** Whether the server speaks TLS. */
   readonly isTls: boolean;
+  /** Whether the embedded log refuses this process' appends for lack of space. */
+  readonly isLogFull: () => boolean;
   /** Returns the encoding that ingest writes now. */
   readonly encoding: () => Encoding;
   /** Returns the reports in the log, without taking one of this process, which may still be starting. */
@@ -60,6 +68,8 @@ export interface BuiltServices extends Required<Pick<ProcessParts, 'beforeServer
   readonly rulesLookbackMs: (() => number) | undefined;
   /** alertmanager.yml and its templates, if the process runs alerts. */
   readonly alertsConfig: Reloadable | undefined;
+  /** Undefined unless the process runs alerts. */
+  readonly putAlerts: AlertsParts['putAlerts'] | undefined;
   /** Lists the files in which the receivers keep their secrets. */
   readonly secretFiles: () => readonly SecretFiles[];
 }

@@ -25,7 +25,8 @@ interface Part extends Partial<BuiltServices> {
 export async function createServices(options: ServiceOptions, log: RepartitionedLog): Promise<BuiltServices> {
   const { samples: topic } = dedupTopics(options.config.stream.kafka.topic_prefix);
   const instances = options.services.includes('ingest') ? undefined : options.instances;
-  const reception = new Reception({ log, topic, instances, now: Date.now });
+  const isLogFull = options.config.stream.driver === 'embedded' ? options.isLogFull : undefined;
+  const reception = new Reception({ log, topic, instances, isLogFull, now: Date.now });
   const runs = (name: ServiceName): boolean => options.services.includes(name);
   const ofAlerts = runs('alerts') ? await alerts(options, log) : {};
   const partitioned = await partitionServices(options, log, reception);
@@ -54,6 +55,7 @@ export async function createServices(options: ServiceOptions, log: Repartitioned
     packedRules: parts.find(({ packedRules }) => packedRules !== undefined)?.packedRules,
     rulesLookbackMs: parts.find(({ rulesLookbackMs }) => rulesLookbackMs !== undefined)?.rulesLookbackMs,
     alertsConfig: parts.find(({ alertsConfig }) => alertsConfig !== undefined)?.alertsConfig,
+    putAlerts: ofAlerts.putAlerts,
     secretFiles: () => parts.flatMap(({ secretFiles }) => secretFiles?.() ?? []),
   };
 }
@@ -63,11 +65,8 @@ async function alerts(options: ServiceOptions, log: RepartitionedLog): Promise<P
   const { config_file: file } = options.config.alerts;
   if (file === undefined) return {};
   const { createSharedAlerts, tenantLabelDrops } = await import('./alerts.ts');
-  const { dependencies, service, routes, readiness, files, reload, secretFiles, dropBeside } = await createSharedAlerts(
-    options,
-    log,
-    file,
-  );
+  const { dependencies, service, routes, readiness, files, reload, secretFiles, dropBeside, putAlerts } =
+    await createSharedAlerts(options, log, file);
   const { component, last } = stopConcurrently(service);
   return {
     failOpen: [...dependencies, component],
@@ -77,6 +76,7 @@ async function alerts(options: ServiceOptions, log: RepartitionedLog): Promise<P
     onTenants: (changed) => dropBeside(tenantLabelDrops(changed)),
     alertsConfig: { files, reload },
     secretFiles,
+    putAlerts,
   };
 }
 

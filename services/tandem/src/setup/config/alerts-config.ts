@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 
+import type { ConfigFile } from './config-file.ts';
 import { DEFAULT_CONFIG_FILE } from './default-file.ts';
 import type { TandemConfig } from './schema.ts';
 
@@ -17,9 +18,10 @@ export interface AlertsTandemSources {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-interface LoadedAlertsTandem {
+export interface LoadedAlertsTandem {
   readonly config: AlertsTandemConfig;
   readonly warnings: readonly string[];
+  readonly source?: ConfigFile;
 }
 
 /**
@@ -59,8 +61,10 @@ export async function alertsTandemConfig(sources: AlertsTandemSources): Promise<
     const storage = storagePath === undefined ? ALERTS_TANDEM_DEFAULTS.storage : { path: storagePath };
     return { config: { ...ALERTS_TANDEM_DEFAULTS, storage }, warnings: [] };
   }
-  const { loadConfig } = await import('./load.ts');
-  return loadConfig([...flags, ...(storagePath === undefined ? [] : [`--storage.path=${storagePath}`])], file);
+  const [{ sourcesOf }, { ConfigFile: Source }] = await Promise.all([import('./load.ts'), import('./config-file.ts')]);
+  const argv = [...flags, ...(storagePath === undefined ? [] : [`--storage.path=${storagePath}`])];
+  const source = new Source(() => sourcesOf(argv, file));
+  return { ...source.loaded, source };
 }
 
 /** An empty environment variable counts as unset. An empty path is left for the schema to reject. */

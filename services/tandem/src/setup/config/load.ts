@@ -35,8 +35,20 @@ export interface InspectedConfig {
 
 /** Like {@link loadConfig}, but returns the problems. */
 export function inspectConfig(argv: readonly string[], file?: string): InspectedConfig {
+  return withUnreadFile(inspect(sourcesOf(argv, file)));
+}
+
+/** Like {@link loadConfig}, but leaves alertmanager.yml to the alerts service, so that its lack stops no other. */
+export function loadServiceConfig(sources: ConfigSources): LoadedConfig {
+  return orExit(withUnreadFile(inspect(sources, 'alerts.config_file')));
+}
+
+export function sourcesOf(argv: readonly string[], file?: string): ConfigSources {
   const configFile = file ?? (existsSync(DEFAULT_CONFIG_FILE) ? DEFAULT_CONFIG_FILE : undefined);
-  const inspected = inspect({ argv, env: process.env, ...(configFile === undefined ? {} : { file: configFile }) });
+  return { argv, env: process.env, ...(configFile === undefined ? {} : { file: configFile }) };
+}
+
+function withUnreadFile(inspected: InspectedConfig): InspectedConfig {
   const { loaded } = inspected;
   if (loaded === undefined || loaded.file !== undefined) return inspected;
   return { ...inspected, loaded: { ...loaded, warnings: [...loaded.warnings, ...unreadDefaultFile(existsSync)] } };
@@ -53,11 +65,12 @@ export function configFromText(text: string): TandemConfig {
   return orExit(inspect({ argv: [], env: {}, text })).config;
 }
 
-function inspect(sources: ConfigSources): InspectedConfig {
+function inspect(sources: ConfigSources, unopenedKey?: string): InspectedConfig {
   const outcome = parseConfig(tandemSchema, sources);
   if (!outcome.ok) return { loaded: undefined, problems: outcome.problems.map(formatProblem) };
   const { config, file, warnings } = outcome;
-  const problems = [...unreadableFiles(config), ...entryProblems(config)].map(formatProblem);
+  const unreadable = unreadableFiles(config).filter(({ where }) => where !== unopenedKey);
+  const problems = [...unreadable, ...entryProblems(config)].map(formatProblem);
   const all = [
     ...warnings,
     ...idleSettings(config),

@@ -33,8 +33,14 @@ const processSection = section({
     ),
 });
 
+export const DEFAULT_STORAGE_PATH = 'data';
+
 const storageSection = section({
-  path: z.string().min(1).default('data').describe('Directory of the embedded log and the embedded leases.'),
+  path: z
+    .string()
+    .min(1)
+    .default(DEFAULT_STORAGE_PATH)
+    .describe('Directory of the embedded log and the embedded leases.'),
   max_size: size({ min: '16MiB' })
     .optional()
     .describe(

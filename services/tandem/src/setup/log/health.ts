@@ -147,6 +147,8 @@ export class LogHealth {
     this.#metrics.diskFull.set({ path }, Number(isFull));
   }
 
+  readonly isFull = (): boolean => this.#fullPath !== undefined;
+
   readonly diskReadiness: ReadinessCheck = () => {
     if (this.#fullPath === undefined) return undefined;
     const consumers = this.#awaited();

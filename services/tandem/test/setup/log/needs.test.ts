@@ -91,3 +91,21 @@ test.each<[string, string, Situation, number]>([
 ])('delivered records are kept for %s', (_name, topic, situation, minutes) => {
   expect(needs(topic, situation)?.keepMs).toBe(minutes * MINUTE_MS);
 });
+
+test('only stores yield, and only if the oldest samples may be dropped', () => {
+  const dropping = `${STORE}${RULES}storage: { when_full: drop-oldest }`;
+  expect(needs('deduped', { config: STORE + RULES })?.yielding).toEqual([]);
+  expect(needs('deduped', { config: dropping })?.yielding).toEqual(['tandem.forward.store']);
+  expect(needs('samples', { config: dropping })?.yielding).toEqual([]);
+});
+
+test.each([
+  ['{}', true],
+  ['{ samples_retention_time: 6h }', false],
+  ['{ samples_retention_size: 1GiB }', false],
+])('with the stream %s, a backlog outlasts six hours: %s', (stream, isKept) => {
+  expect(configFromText(`stream: ${stream}`).stream).toMatchObject({
+    samples_retention_time: 360 * MINUTE_MS,
+    keep_backlog: isKept,
+  });
+});

@@ -1,0 +1,64 @@
+import type { LogUsage } from '@tandem/log/embedded';
+import type { Trouble } from '@tandem/notifier';
+
+import type { TandemConfig } from '../../setup/config/schema.ts';
+import { backlogShare, laggingConsumers } from '../../setup/log/space.ts';
+
+/** At half of its room, a backlog can grow for as long again. The gap keeps one that hovers there from paging twice. */
+const FILLING = { from: 1 / 2, until: 1 / 4 };
+/** Behind a slow store the log is full on and off, which is one trouble. */
+const STILL_FULL_MS = 60_000;
+const REMEDY = 'Bring it back or remove it from the configuration, or enlarge the volume or storage.max_size.';
+
+/** Decides when the embedded log pages. Forward's process knows the consumers best, and ingest's is the one that refuses. */
+export class LogTroubles {
+  readonly #config: Pick<TandemConfig, 'storage' | 'stream'>;
+  readonly #services: readonly string[];
+  #isFilling = false;
+  #full: { readonly atMs: number; readonly troubles: readonly Trouble[] } | undefined;
+
+  constructor(config: Pick<TandemConfig, 'storage' | 'stream'>, services: readonly string[]) {
+    this.#config = config;
+    this.#services = services;
+  }
+
+  /** @param nowMs by a clock that never goes back */
+  at(nowMs: number, usage: LogUsage): readonly Trouble[] {
+    const prefix = this.#config.stream.kafka.topic_prefix;
+    this.#isFilling = backlogShare(usage, prefix) >= (this.#isFilling ? FILLING.until : FILLING.from);
+    const consumers = this.#isFilling && usage.isDiskExhausted !== true ? laggingConsumers(usage, prefix) : [];
+    if (usage.isFull) this.#full = { atMs: nowMs, troubles: this.#ofFullLog(consumers) };
+    else if (nowMs - (this.#full?.atMs ?? nowMs) >= STILL_FULL_MS) this.#full = undefined;
+    return [
+      ...(this.#services.includes('forward') ? consumers.map((consumer) => this.#ofBacklog(consumer)) : []),
+      ...(this.#services.includes('ingest') ? (this.#full?.troubles ?? []) : []),
+    ];
+  }
+
+  #ofBacklog(consumer: string): Trouble {
+    const outcome =
+      this.#config.storage.when_full === 'drop-oldest'
+        ? 'When space is short, a store that is behind loses its oldest samples.'
+        : 'When space is short, samples past their retention time are lost. If that is not enough, senders are refused and rules stop.';
+    return {
+      labels: { alertname: 'TandemLogFilling', severity: 'critical', consumer },
+      annotations: {
+        summary: `The backlog of ${consumer} is filling Tandem’s log.`,
+        description: `${outcome} ${REMEDY}`,
+      },
+    };
+  }
+
+  #ofFullLog(consumers: readonly string[]): readonly Trouble[] {
+    const labels = { alertname: 'TandemLogFull', severity: 'critical' };
+    const outcome = 'Senders get 503, so no store gets new samples and no rule sees them.';
+    if (consumers.length === 0) {
+      const summary = `The disk of Tandem’s log in ${this.#config.storage.path} is full.`;
+      return [{ labels, annotations: { summary, description: `${outcome} Free space on it, or enlarge it.` } }];
+    }
+    return consumers.map((consumer) => ({
+      labels: { ...labels, consumer },
+      annotations: { summary: `Tandem’s log is full and waits for ${consumer}.`, description: `${outcome} ${REMEDY}` },
+    }));
+  }
+}

@@ -1,0 +1,35 @@
+import { embeddedDriverOf } from '@tandem/admin/log/embedded';
+import type { RepartitionedLog } from '@tandem/log';
+
+import type { TandemConfig } from '../../setup/config/schema.ts';
+import { localService, type TroubleSource } from '../trouble-pages.ts';
+import { LogTroubles } from './log-troubles.ts';
+import type { BuiltServices, ServiceOptions } from './service-parts.ts';
+
+interface PagesOptions
+  extends Pick<ServiceOptions, 'services' | 'defaultAddress' | 'isTls'>, Pick<BuiltServices, 'putAlerts'> {
+  readonly log: RepartitionedLog;
+  readonly config: () => TandemConfig;
+}
+
+/** Says what a process of the pipeline pages for, and whom. */
+export function pipelinePages(options: PagesOptions): TroubleSource {
+  const { log, config, services, putAlerts } = options;
+  const embedded = embeddedDriverOf(log);
+  const ofLog = new LogTroubles(config(), services);
+  const throughLog: TroubleSource['findOwn'] = async () => {
+    // Kafka's ACLs let only a rollup with alerting rules write alerts.
+    if (embedded === undefined && !(services.includes('rollup') && config().rollup.alerting.enabled)) return [];
+    const { findOwnService } = await import('./own-alerts-service.ts');
+    return findOwnService({ log, config, isLocal: false, isExpected: false });
+  };
+  return {
+    troubles: () => (embedded === undefined ? [] : ofLog.at(performance.now(), embedded.usage())),
+    settings: async () => {
+      const { notifierSettings } = await import('./notifier.ts');
+      const { alerting, externalUrl } = notifierSettings({ ...options, config: config() });
+      return { alerting, externalUrl, tenant: config().ingest.default_tenant };
+    },
+    findOwn: putAlerts === undefined ? throughLog : localService(putAlerts),
+  };
+}

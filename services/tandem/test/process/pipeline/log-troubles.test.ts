@@ -1,0 +1,38 @@
+import { expect, test } from '@jest/globals';
+
+import { LogTroubles } from '../../../src/process/pipeline/log-troubles.ts';
+import { configFromText } from '../../../src/setup/config/load.ts';
+
+const FILLING = 'TandemLogFilling critical forward to store';
+const FULL = 'TandemLogFull critical forward to store';
+
+/** The backlog in a log with room for 1,000 bytes, and whether senders are refused. Looks are 30 seconds apart. */
+type Look = readonly [backlog: number, isFull?: boolean];
+
+test.each<[string, readonly Look[], readonly string[]]>([
+  ['a backlog under half of the room pages nobody', [[499]], []],
+  ['from half it names its store', [[500]], [FILLING]],
+  ['that goes on down to a quarter', [[500], [250]], [FILLING]],
+  ['it ends below that', [[500], [249]], []],
+  ['a full log pages again', [[1000, true]], [FILLING, FULL]],
+  ['a moment of room does not end that', [[1000, true], [950]], [FILLING, FULL]],
+  ['a minute does', [[1000, true], [950], [900]], [FILLING]],
+  ['a store that keeps up is not blamed for a full disk', [[10, true]], ['TandemLogFull critical']],
+])('%s', (_, looks, expected) => {
+  const troubles = new LogTroubles(configFromText(''), ['ingest', 'forward']);
+  const seen = looks.map(([bytes, isFull = false], index) => {
+    const sizes = { bytes, appendedBytes: bytes, undeliveredBytes: bytes };
+    const topics = [
+      { topic: 'tandem.deduped', ...sizes, oldestMs: 0, reachesBackToMs: 0, waitsFor: ['tandem.forward.store'] },
+    ];
+    return troubles.at(index * 30_000, {
+      bytes,
+      limitBytes: 1000,
+      isFull,
+      freedEarlyBytes: 0,
+      freedNeededBytes: 0,
+      topics,
+    });
+  });
+  expect(seen.at(-1)?.map(({ labels }) => Object.values(labels).join(' '))).toEqual(expected);
+});

@@ -1,0 +1,83 @@
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { launchTandem, runTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
+
+import { write } from '../../harness/load/write-request.ts';
+import { PageSink } from '../../harness/servers/page-sink.ts';
+import { Recorder } from '../../harness/servers/recorder.ts';
+import { forwardTo } from '../../harness/stage/pipeline.ts';
+
+const RULES = 'groups: [{ name: g, rules: [{ record: "all:up", expr: "sum(up)" }] }]';
+const BAD_RULES = RULES.replace(')', '');
+const TEMPLATE = '{{ define "title" }}Help{{ end }}';
+
+const folder = tempDir('bad-files');
+const pager = new PageSink();
+const store = new Recorder();
+let tandem: TandemPeer;
+
+const put = (name: string, text: string): Promise<void> => writeFile(join(folder.path, name), text);
+const get = (path: string): Promise<string> =>
+  fetch(tandem.url + path)
+    .then((answer) => answer.text())
+    .catch(() => '');
+
+async function untilSamplesFlow(cluster: string): Promise<void> {
+  await write(tandem.url, { metric: 'up', cluster, replica: 'a', timestampsMs: [Date.now()] });
+  await until(() => store.samples(cluster).size > 0, { what: 'a sample at the store' });
+}
+
+beforeAll(async () => {
+  await Promise.all([pager.start(), store.start(), put('rules.yml', RULES), put('title.tmpl', TEMPLATE)]);
+  await put('routes.yml', `${pager.routes}templates: ['*.tmpl']`);
+  const config = `
+stream: { partitions: 1 }
+reload: { poll_interval: 1s }
+rollup: { rule_files: [rules.yml] }
+alerts: { config_file: routes.yml }
+${forwardTo({ store })}
+`;
+  tandem = await launchTandem({ command: 'up', dir: folder.path, config });
+});
+afterAll(async () => {
+  await tandem.stop();
+  await Promise.all([pager.stop(), store.stop(), folder.remove()]);
+});
+
+test('a start with a mistake in each kind of file runs their last good versions, and pages until they are mended', async () => {
+  const config = await readFile(join(folder.path, 'up.yaml'), 'utf8');
+  const kinds = ['tandem', 'rules', 'alerts'];
+  await tandem.process.stop();
+  await Promise.all([put('up.yaml', `${config}lgo: {}`), put('rules.yml', BAD_RULES), put('title.tmpl', '{{ end }}')]);
+  await tandem.process.start();
+  await untilSamplesFlow('on-last-good');
+  await until(async () => (await get('/api/v1/rules')).includes('sum(up)'), { what: 'the last good rules' });
+  for (const files of kinds) await pager.untilTold({ alertname: 'TandemFileRefused', files });
+  expect((await get('/metrics')).match(/^\w+_last_reload_successful 0$/gmu)).toHaveLength(2);
+
+  await Promise.all([put('up.yaml', config), put('rules.yml', RULES), put('title.tmpl', TEMPLATE)]);
+  for (const files of kinds) await pager.untilTold({ alertname: 'TandemFileRefused', files }, 'resolved');
+});
+
+test('without a good version only the rules stop, and they return once they are mended', async () => {
+  await tandem.process.stop();
+  await Promise.all([put('rules.yml', BAD_RULES), rm(join(folder.path, 'data/last-good'), { recursive: true })]);
+  pager.alerts.length = 0;
+  await tandem.process.start();
+  await untilSamplesFlow('without-rules');
+  await pager.untilTold({ alertname: 'TandemFileRefused', files: 'rules' });
+  expect(await get('/metrics')).toContain('tandem_config_refused_at_start{files="rules",runs="nothing"} 1');
+
+  await put('rules.yml', RULES);
+  await until(async () => (await get('/api/v1/rules')).includes('sum(up)'), { what: 'the mended rules' });
+});
+
+test('a first start with a mistake exits with it', async () => {
+  await put('rules.yml', BAD_RULES);
+  const flags = ['--config.file=up.yaml', '--storage.path=new', '--web.listen-address=127.0.0.1:0'];
+  const { exit, output } = await runTandem(['up', ...flags], { cwd: folder.path });
+  expect(output).toMatch(/rules\.yml:1:\d+: /u);
+  expect(exit.code).toBe(2);
+});
