@@ -162,7 +162,7 @@ ${forwardTo({ recorder: target })}
     await restartRollup();
   });
 
-  test('a start or reload with a long window is refused until its topics and ACLs exist', async () => {
+  test('a first start or a reload with a long window is refused until its topics and ACLs exist', async () => {
     const reload = async (): Promise<string> => {
       const answer = await fetch(`${urlOf('rollup')}/-/reload`, { method: 'POST' });
       return `${answer.status} ${await answer.text()}`;
@@ -170,7 +170,7 @@ ${forwardTo({ recorder: target })}
     const expectRefusal = async (reason: RegExp): Promise<void> => {
       await untilPasses('the reload to be refused', async () => expect(await reload()).toMatch(reason));
       const flags = ['--config.file=rollup.yaml', `--web.listen-address=127.0.0.1:${await freePort()}`];
-      const { exit, output } = await runTandem(['rollup', ...flags], { cwd: folder.path });
+      const { exit, output } = await runTandem(['rollup', '--storage.path=new', ...flags], { cwd: folder.path });
       expect(exit.code).not.toBe(0);
       expect(output).toMatch(reason);
     };
@@ -180,6 +180,8 @@ ${forwardTo({ recorder: target })}
     };
     writeRule('sum(count_over_time(steady[1d]))', 'long');
     await expectRefusal(/cannot keep windows longer.*tandem.windows, tandem.window-index missing: run/u);
+    await restartRollup();
+    expect(peers.get('rollup')?.process.output.text).toContain('starting with their last good version');
     await createAllTopics();
     await expectRefusal(/cannot append.*ACL is missing: rollup needs Read and Write on tandem.windows and/u);
     await grant(WRITE);
