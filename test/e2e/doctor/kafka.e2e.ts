@@ -1,5 +1,17 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { acquireKafka, kafka, launchTandem, redis, ScriptedServer, type TandemPeer } from '@tandem/testing';
+import {
+  acquireKafka,
+  createTopics,
+  kafka,
+  launchAlerts,
+  launchTandem,
+  redis,
+  ScriptedServer,
+  type TandemPeer,
+} from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { write } from '../../harness/load/write-request.ts';
@@ -55,6 +67,26 @@ describeWithServers('tandem doctor on Kafka and Redis', () => {
       expect(texts['clocks']).toMatch(/ingest.*1m \d+s ahead/u);
       expect(texts['instances']).toMatch(/different configurations/u);
     });
+  });
+
+  test('passes a lone alerts service, unless a target waits for samples', async () => {
+    const config = kafkaConfig(await acquireKafka(), { partitions: 1 });
+    const file = join(backend.dir, 'lone.yaml');
+    await writeFile(file, config);
+    await createTopics(config);
+    const routes = 'route: { receiver: team }\nreceivers: [{ name: team }]';
+    const alerts = await launchAlerts({ dir: backend.dir, config: routes, flags: [`--tandem.config-file=${file}`] });
+    try {
+      await untilDiagnosed(async () => {
+        const diagnosis = await runDoctor(backend.dir, config);
+        expect(diagnosis).toMatchObject({ code: 0, texts: { instances: expect.stringContaining('running (alerts)') } });
+      });
+      const forward = `forward: { targets: [{ name: store, url: "${target.url}" }] }`;
+      const { code, texts } = await runDoctor(backend.dir, config + forward);
+      expect([code, texts['instances']]).toEqual([1, expect.stringContaining('No instance of ingest')]);
+    } finally {
+      await alerts.process.stop();
+    }
   });
 
   test('names missing topics, and does not create them', async () => {

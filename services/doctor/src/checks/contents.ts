@@ -19,6 +19,7 @@ import { examineDisk } from '../findings/stores.ts';
 import { targetNames } from '../findings/targets.ts';
 import type { DoctorContext, OpenLog } from '../installation.ts';
 import { type ConsumerLag, measureLag } from '../lag/measure-lag.ts';
+import { servesAlertsOnly } from './alerts-only.ts';
 import { type Check, inWords, type Outcome, runCheck } from './check.ts';
 import { measureClock } from './clock.ts';
 import { type Located, outOfSight } from './locate.ts';
@@ -39,7 +40,10 @@ interface Seen extends Pick<Located, 'signOfLife'> {
 export const CHECKS: Readonly<Record<string, (seen: Seen) => Promise<Outcome>>> = {
   lag: async ({ context: { log, config, now, stopping } }) =>
     judgeLag(await measureLag(log, config(), { now, signal: stopping })),
-  instances: async (seen) => judgeInstances(await seen.facts, seen),
+  instances: async (seen) => {
+    const facts = await seen.facts;
+    return judgeInstances(facts, seen, await servesAlertsOnly(seen.context, facts));
+  },
   clocks: async ({ facts, pairs, offsetMs }) =>
     judgeClocks(await facts, offsetMs, (await pairs.catch(() => undefined))?.pairs ?? []),
   senders: async ({ pairs }) => judgeSenders(await pairs),
@@ -108,6 +112,7 @@ function judgeLag(lags: readonly ConsumerLag[]): Outcome {
 export function judgeInstances(
   facts: Facts,
   { signOfLife, refusesWrites }: Pick<Seen, 'signOfLife' | 'refusesWrites'>,
+  isForAlertsOnly = false,
 ): Outcome {
   const { instances, problem } = facts;
   if (refusesWrites && (instances.length === 0 || instances.some(({ isSilent }) => isSilent))) {
@@ -129,7 +134,11 @@ export function judgeInstances(
   const { space, clocks: _clocks, differences, ...others } = findingsOf(facts);
   // Only the embedded log has a check of its space.
   const unclaimed = facts.config.stream.driver === 'kafka' ? { ...others, space } : others;
-  const findings = [...inOrder(unclaimed), ...openToPages(facts), ...differences];
+  const findings = [
+    ...inOrder(isForAlertsOnly ? { ...unclaimed, flows: [] } : unclaimed),
+    ...openToPages(facts),
+    ...differences,
+  ];
   return { summary: `${running.length} running${services.length > 0 ? ` (${services.join(', ')})` : ''}`, findings };
 }
 
