@@ -1,4 +1,5 @@
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
 
 import type { Kafka } from './acquire.ts';
 import { afterCompactText, afterText, ERROR_FIELDS, type RefusableApi } from './error-fields.ts';
@@ -59,6 +60,8 @@ export class KafkaProxy implements Kafka {
   refuseLogin: () => string | undefined = () => undefined;
   /** The lifetime of a login, or 0 if it has no end. */
   sessionMs = 0;
+  /** How long each response is held back. */
+  latencyMs = 0;
   readonly #server = createServer((client) => this.#relay(client));
   readonly #target: { readonly host: string; readonly port: number };
   /** The connection to the broker for each client. */
@@ -109,6 +112,7 @@ export class KafkaProxy implements Kafka {
     const hangUp = (): void => void client.destroy();
     const isCut = (): boolean => client.destroyed || this.#silenced.has(client);
     const waiting: ProxiedRequest[] = [];
+    const respond = this.#writerTo(client);
     this.#links.set(client, broker);
     client.setNoDelay().on('error', hangUp);
     client.on('close', () => {
@@ -131,8 +135,17 @@ export class KafkaProxy implements Kafka {
       const request = waiting.shift();
       if (request !== undefined && !isCut()) this.onResponse(request);
       if (!isCut())
-        client.write(request === undefined ? frame : this.#withError(request, this.#readdressed(request, frame)));
+        respond(request === undefined ? frame : this.#withError(request, this.#readdressed(request, frame)));
     });
+  }
+
+  /** Responses keep their order when the latency changes. */
+  #writerTo(client: Socket): (frame: Buffer) => void {
+    let delayed: Promise<unknown> | undefined;
+    return (frame) => {
+      if (delayed === undefined && this.latencyMs === 0) client.write(frame);
+      else delayed = Promise.all([delayed, setTimeout(this.latencyMs)]).then(() => client.write(frame));
+    };
   }
 
   #logIn(client: Socket, { api, body }: ProxiedRequest, correlationId: Buffer): void {
