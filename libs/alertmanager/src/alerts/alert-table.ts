@@ -133,13 +133,16 @@ export class AlertTable {
 
 /**
  * Merges an alert as of the time at which it reached the log. One that has expired on its way there, during an outage,
- * would then look like a resolution. So it keeps its own time, and gives way to a later post that still fires.
+ * would then look like a resolution. So it keeps its own time, and gives way to a post that still fires, unless that is
+ * an earlier one without an end.
  */
 function mergeAppended(existing: Alert | undefined, alert: Alert, appendedAtMs: number): Alert {
   const hasLapsed = !isResolved(alert, alert.updatedAtMs) && isResolved(alert, appendedAtMs);
   if (!hasLapsed) return mergeReusingStrings(existing, { ...alert, updatedAtMs: appendedAtMs }, appendedAtMs);
   const isOutdated =
-    existing !== undefined && existing.updatedAtMs > alert.updatedAtMs && !isResolved(existing, appendedAtMs);
+    existing !== undefined &&
+    !isResolved(existing, appendedAtMs) &&
+    (existing.updatedAtMs > alert.updatedAtMs || !existing.timeout);
   return isOutdated ? existing : mergeReusingStrings(existing, alert, appendedAtMs);
 }
 

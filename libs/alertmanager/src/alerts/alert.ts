@@ -142,9 +142,10 @@ export function isLateCopy(old: Alert | undefined, received: Alert, nowMs: numbe
   if (isFromFuture(old, nowMs)) return false;
   const { resolvedAtMs } = old;
   const isRecent = nowMs < resolvedAtMs + LATE_COPY_MS;
+  const isReopened = old.startsAtMs < resolvedAtMs && old.endsAtMs > resolvedAtMs;
   // A firing alert that knows of the resolution is the record of an instance that has already reopened it.
   if (received.resolvedAtMs !== received.endsAtMs)
-    return isRecent && (received.resolvedAtMs ?? -Infinity) < resolvedAtMs;
+    return isRecent && !isReopened && (received.resolvedAtMs ?? -Infinity) < resolvedAtMs;
   // A client that resolves without `startsAt` does not say which episode it means, so this is never a late copy.
   if (received.startsAtMs === received.endsAtMs) return false;
   if (received.endsAtMs > resolvedAtMs) return isRecent && old.startsAtMs >= resolvedAtMs;

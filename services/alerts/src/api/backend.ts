@@ -37,7 +37,7 @@ export interface ActiveConfig {
 export interface ApiBackend {
   now(): number;
   config(): ActiveConfig;
-  /** Returns one outcome per alert, in order, once the alerts are in the log or buffered because it is unavailable. */
+  /** Returns one outcome per alert, in order, once the alerts are in the log or buffered because it is too slow. */
   putAlerts(posted: readonly PostedAlert[]): Promise<readonly Outcome<Alert>[]>;
   /** Returns all known alerts, including resolved ones. It may leave out those that fail one of the matchers. */
   alerts(matchers?: readonly Matcher[]): Iterable<Alert>;

@@ -43,7 +43,9 @@ export interface DispatchContext extends Omit<
   readonly writer: Pick<AlertsWriter, 'flush'>;
   readonly silences: SilenceTable;
   readonly observer: AlertsObserver;
-  readonly hearing: Pick<Hearing, 'mayHaveMissed'>;
+  readonly hearing: Pick<Hearing, 'mayHaveMissed' | 'needsReading'>;
+  /** Reads the alerts to their end if the log answers in time, and tells `hearing`. */
+  readonly catchUp: () => Promise<void>;
   /** Returns the number of instances that get to send before this one, given whether its last attempt has failed. */
   readonly position: (hasFailed: boolean) => number;
   /** The wait per position (`--cluster.peer-timeout`). */
@@ -275,13 +277,14 @@ export class Dispatcher {
     const { groups, inhibitor, times } = this.#routing;
     const { clock, silences, observer, peerTimeoutMs, state, writer } = this.#context;
     const stopping = this.#stopping.signal;
+    if (this.#needsReading(group)) await this.#context.catchUp();
     if (silences.size > MANY_SILENCES) {
       // Warm the silence table's cache in slices, so that the synchronous matching below is cheap.
       await inSlices([...group.alerts], ([fingerprint, { labels }]) => {
         if (!stopping.aborted) silences.silencedBy(fingerprint, labels, clock.now());
       });
-      if (stopping.aborted) return;
     }
+    if (stopping.aborted) return;
 
     // Apply inhibition, time intervals and silences. Each integration does this again after its wait.
     const suppressors = { inhibitor, times, silences };
@@ -338,11 +341,20 @@ export class Dispatcher {
     }
   }
 
+  #needsReading({ alerts }: Group): boolean {
+    const { clock, hearing, state } = this.#context;
+    const nowMs = clock.now();
+    for (const [fingerprint, alert] of alerts) {
+      if (isResolved(alert, nowMs) && hearing.needsReading(alert, state.senderOf(fingerprint))) return true;
+    }
+    return false;
+  }
+
   /** Returns a group's alerts as of now. One that has expired while its sender could not be heard is not resolved. */
   #alertsOf({ id }: Group, doubted: Set<string>): readonly FlushedAlert[] {
     const { clock, hearing, state } = this.#context;
     return this.#routing.groups.alertsAt(id, clock.now()).map((alert) => {
-      const isInDoubt = alert.resolved && hearing.mayHaveMissed(alert, state.via(alert.fingerprint));
+      const isInDoubt = alert.resolved && hearing.mayHaveMissed(alert, state.senderOf(alert.fingerprint));
       if (isInDoubt) doubted.add(alert.fingerprint);
       return isInDoubt ? { ...alert, resolved: false, isInDoubt } : alert;
     });

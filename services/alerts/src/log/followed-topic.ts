@@ -71,7 +71,12 @@ export class FollowedTopic {
     return (await supervisor.run(this.#task, () => this.#follower.readAllToEnd(signal))) === true;
   }
 
-  /** Like `readAllToEnd` for the partition of one name. Also returns false if the log does not answer in time. */
+  /** Like `readAllToEnd`, but also returns false if the log does not answer in time. */
+  async readAllInTime(): Promise<boolean> {
+    return (await this.withTimeout((timeout) => this.#follower.readAllToEnd(timeout))) === true;
+  }
+
+  /** Like `readAllInTime` for the partition of one name. */
   async readToEnd(name: string, signal = this.#options.signal): Promise<boolean> {
     const isRead = await this.withTimeout(async (timeout) => {
       return (await this.opened) && this.#follower.readToEnd(this.partitionOf(name), timeout);

@@ -1,12 +1,25 @@
-import type { Alert } from '@tandem/alertmanager';
+import { type Alert, isResolved } from '@tandem/alertmanager';
 import type { Clock } from '@tandem/runtime/time';
+
+/** The longest wait for a sender once it can be heard again, and for an instance that this one may have replaced. */
+const PATIENCE_MS = 3_600_000;
+/** A peer that falls silent may only have lost the log, and go on taking posts. */
+const PEER_PATIENCE_MS = 24 * 3_600_000;
 
 interface HearingOptions {
   readonly clock: Pick<Clock, 'now'>;
   /** Time without a heartbeat after which nothing is heard through an instance. */
   readonly timeoutMs: number;
-  /** The longest wait for a silent peer, and for a sender once it can be heard again. */
-  readonly patienceMs: number;
+  /** Replaces both limits on waiting. */
+  readonly patienceMs?: number | undefined;
+}
+
+/** How an alert is repeated. */
+export interface AlertSender {
+  /** The peer to which it was last posted, if it was not posted here. */
+  readonly via: string | undefined;
+  /** How long its posts last. */
+  readonly lifetimeMs: number;
 }
 
 /** An unbroken run of an instance's heartbeats. Times are log time, Unix ms. */
@@ -24,10 +37,13 @@ interface HeartbeatRun {
 export class Hearing {
   readonly #options: HearingOptions;
   readonly #peers = new Map<string, HeartbeatRun>();
+  readonly #startedAtMs: number;
   #own: HeartbeatRun | undefined;
+  #readUpToMs = -Infinity;
 
   constructor(options: HearingOptions) {
     this.#options = options;
+    this.#startedAtMs = options.clock.now();
   }
 
   get isDeaf(): boolean {
@@ -43,16 +59,29 @@ export class Hearing {
     for (const [peer, run] of this.#peers) if (this.#isGivenUp(run)) this.#peers.delete(peer);
   }
 
+  /** Notes that all alerts which had reached the log by a time have been read. */
+  readAlertsUpTo(timeMs: number): void {
+    this.#readUpToMs = timeMs;
+  }
+
   /**
    * Checks whether an alert whose end has passed may have been repeated unheard. Take one that was posted at 10:00 to
    * last until 10:04. If the instance is down from 10:01 to 10:07, its sender has until 10:11.
-   *
-   * @param via the peer to which the alert was last posted, if it was not posted here
    */
-  mayHaveMissed({ endsAtMs, updatedAtMs }: Alert, via: string | undefined): boolean {
-    const lifetimeMs = endsAtMs - updatedAtMs;
-    // An alert that arrived with its end in the past was resolved by its sender.
-    if (lifetimeMs <= 0) return false;
+  mayHaveMissed(alert: Alert, sender: AlertSender): boolean {
+    return !isEndedBySender(alert) && (this.#hadGap(sender) || this.#isUnread(alert, sender));
+  }
+
+  /** Checks whether reading the alerts to their end would settle that. Their partitions can fail or lag alone. */
+  needsReading(alert: Alert, sender: AlertSender): boolean {
+    return !isEndedBySender(alert) && !this.#hadGap(sender) && this.#isUnread(alert, sender);
+  }
+
+  #isUnread({ endsAtMs }: Alert, { via }: AlertSender): boolean {
+    return via !== undefined && endsAtMs > this.#readUpToMs;
+  }
+
+  #hadGap({ via, lifetimeMs }: AlertSender): boolean {
     if (this.#own === undefined || this.#isTooShort(this.#own, lifetimeMs)) return true;
     const peer = via === undefined ? undefined : this.#peers.get(via);
     return peer !== undefined && !this.#isGivenUp(peer) && this.#isTooShort(peer, lifetimeMs);
@@ -64,7 +93,8 @@ export class Hearing {
   }
 
   #isGivenUp(run: HeartbeatRun): boolean {
-    return this.#silentForMs(run) >= this.#options.patienceMs;
+    const { patienceMs = run.lastMs < this.#startedAtMs ? PATIENCE_MS : PEER_PATIENCE_MS } = this.#options;
+    return this.#silentForMs(run) >= patienceMs;
   }
 
   /** A clock that jumps in either direction breaks a run too. */
@@ -73,10 +103,15 @@ export class Hearing {
   }
 
   #extended(run: HeartbeatRun | undefined, atMs: number): HeartbeatRun {
-    const { timeoutMs, patienceMs } = this.#options;
+    const { timeoutMs, patienceMs = PATIENCE_MS } = this.#options;
     const gapMs = Math.abs(atMs - (run?.lastMs ?? -Infinity));
     if (run !== undefined && gapMs < timeoutMs) return { ...run, lastMs: atMs };
     const excusedMs = Math.min(Math.max(gapMs, (run?.excusesUntilMs ?? 0) - atMs), patienceMs);
     return { fromMs: atMs, lastMs: atMs, excusesUntilMs: atMs + excusedMs };
   }
+}
+
+/** Such an alert arrived with its end in the past. */
+function isEndedBySender(alert: Alert): boolean {
+  return isResolved(alert, alert.updatedAtMs);
 }

@@ -14,6 +14,7 @@ import { withLogTimeout } from '../time/log-timeout.ts';
 import { sharedAbortController } from '../time/shared-abort.ts';
 import { serviceBackend } from './api-backend.ts';
 import { registerGauges } from './gauges.ts';
+import { createIntake, type Intake } from './intake.ts';
 import { type AlertsOptions, type AlertsService, DEFAULT_HEARTBEAT_MS } from './options.ts';
 import { createStores, type Running, type Stores } from './stores.ts';
 
@@ -40,6 +41,7 @@ class Alerts implements AlertsService {
   readonly clock: Clock;
   readonly #options: AlertsOptions;
   readonly #stores: Stores;
+  readonly #intake: Intake;
   readonly #context: DispatchContext;
   /** Stops the periodic tasks. */
   readonly #stopping = sharedAbortController();
@@ -75,7 +77,8 @@ class Alerts implements AlertsService {
     this.#stores = createStores(options, this.#closed.signal, running);
     this.clock = this.#stores.clock;
     this.#context = dispatchContext(options, this.#stores);
-    this.backend = serviceBackend(options, this.#stores, running);
+    this.#intake = createIntake(options, this.#stores, running);
+    this.backend = serviceBackend(options, this.#stores, running, this.#intake);
     registerGauges({ options, stores: this.#stores, backend: this.backend, running });
   }
 
@@ -84,7 +87,7 @@ class Alerts implements AlertsService {
     void this.#load();
     void this.#every('alerts pulse', REPAIR_INTERVAL_MS, () => this.#pulse());
     void this.#every('alerts heartbeats', this.#options.heartbeatMs ?? DEFAULT_HEARTBEAT_MS, () =>
-      this.#stores.membership.sendHeartbeat(),
+      this.#sendHeartbeat(),
     );
     void this.#every('alerts repair', REPAIR_INTERVAL_MS, () => this.#repairLog());
     const { alertsGcIntervalMs, maintenanceIntervalMs } = this.#options.settings;
@@ -207,9 +210,15 @@ class Alerts implements AlertsService {
     return handledUntilMs;
   }
 
+  /** Peers take a heartbeat to mean that they hear what is posted here, so there is none while that is untrue. */
+  async #sendHeartbeat(): Promise<void> {
+    const { writer, membership } = this.#stores;
+    if (!writer.isStuck) await membership.sendHeartbeat();
+  }
+
   #pulse(): void {
-    const { stalePosts, hearing } = this.#stores;
-    stalePosts.pulse(this.clock.now());
+    const { hearing } = this.#stores;
+    this.#intake.pulse();
     this.#dispatcher?.reviewDoubts();
     if (hearing.isDeaf) this.#dispatcher?.ownersChanged();
   }
@@ -284,7 +293,7 @@ class Alerts implements AlertsService {
 
 function dispatchContext(options: AlertsOptions, stores: Stores): DispatchContext {
   const { settings, observers, instance, random, newId, logger, metrics } = options;
-  const { clock, nflog, membership, hearing, silences, state, writer } = stores;
+  const { clock, nflog, membership, hearing, silences, state, writer, alertsTopic } = stores;
   const { failedFlushes } = metrics.instruments(DISPATCHER_METRICS);
   const { resolutionsDropped } = metrics.instruments(NFLOG_METRICS);
   const failures = new FailureLog(logger, clock);
@@ -299,6 +308,10 @@ function dispatchContext(options: AlertsOptions, stores: Stores): DispatchContex
     newClaimId: newId,
     random,
     hearing,
+    catchUp: async () => {
+      const nowMs = clock.now();
+      if (await alertsTopic.readAllInTime()) hearing.readAlertsUpTo(nowMs);
+    },
     // An instance that has failed steps back, or it might win the claim at every tick.
     position: (hasFailed) =>
       (hasOwners ? 0 : membership.position()) + Number(hasFailed && membership.live().length > 1),

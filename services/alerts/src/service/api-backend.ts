@@ -4,7 +4,7 @@ import { sleep } from '@tandem/runtime/time';
 
 import type { ActiveConfig, ApiBackend } from '../api/backend.ts';
 import { routeLabelsOf, type Routing } from '../dispatch/routing.ts';
-import { createIntake } from './intake.ts';
+import type { Intake } from './intake.ts';
 import type { AlertsOptions } from './options.ts';
 import type { Running, Stores } from './stores.ts';
 
@@ -15,7 +15,7 @@ const UNSHARED = 'The log has not confirmed this silence. Until it does, other i
 const UNSAVED = 'It is not safe on the disk either, so a restart may lose it.';
 
 /** Serves API v2 from the running service. */
-export function serviceBackend(options: AlertsOptions, stores: Stores, running: Running): ApiBackend {
+export function serviceBackend(options: AlertsOptions, stores: Stores, running: Running, intake: Intake): ApiBackend {
   const { clock, state, silences, membership, savers } = stores;
   const { routing, isLoaded } = running;
   const isReady = (): boolean => running.dispatcher() !== undefined;
@@ -28,7 +28,7 @@ export function serviceBackend(options: AlertsOptions, stores: Stores, running: 
       if (cached?.routing !== routing()) cached = { routing: routing(), config: activeConfig(routing()) };
       return cached.config;
     },
-    putAlerts: createIntake(options, stores, running),
+    putAlerts: intake.putAlerts,
     alerts: (matchers = []) => state.alerts.candidates(matchers),
     groups: () => routing().groups.values(),
     suppressionOf: ({ labels }) => {

@@ -7,27 +7,41 @@ import {
   type Outcome,
   type PostedAlert,
 } from '@tandem/alertmanager';
+import { withTimeout } from '@tandem/runtime/time';
 
 import type { ApiBackend } from '../api/backend.ts';
 import { DISPATCHER_METRICS, INTAKE_METRICS } from '../metrics/alerts.ts';
 import { sizeProblem } from '../state/alert-size.ts';
-import { mayBeDelayed } from '../state/stale-posts.ts';
+import { QueuedEnds } from '../state/queued-ends.ts';
+import { mayBeDelayed, StalePosts } from '../state/stale-posts.ts';
+import { withUnheardEnd } from '../state/unheard-end.ts';
 import type { AlertsOptions } from './options.ts';
 import type { Running, Stores } from './stores.ts';
 
 const MS = 1000;
 /** Outbox size at which new alerts are dropped. */
 const MAX_WAITING = 1_000_000;
+/** Prometheus empties its queue one request at a time, with 64 or 256 alerts in each. More may wait behind such a one. */
+const FULL_REQUEST = 64;
+/** The longest that a request waits for the log. A slow log must not make alerts expire in their sender's queue. */
+const ANSWER_MS = 4000;
+const FULL_ANSWER_MS = 250;
+
+export interface Intake {
+  readonly putAlerts: ApiBackend['putAlerts'];
+  /** Call it every second. */
+  pulse(): void;
+}
 
 /**
  * Validates and stores posted alerts. The alerts of a request are appended together before it is answered. If the log
- * is unavailable, they take effect locally and are appended when it is back. Alerts over a limit are dropped and counted.
+ * is slow or unavailable, they take effect locally and are appended later. Alerts over a limit are dropped and counted.
  */
 export function createIntake(
   { settings, metrics }: AlertsOptions,
-  { state, writer, clock, stalePosts }: Stores,
+  { state, writer, clock, hearing }: Stores,
   running: Running,
-): ApiBackend['putAlerts'] {
+): Intake {
   const counts = metrics.instruments(INTAKE_METRICS);
   const { processing } = metrics.instruments(DISPATCHER_METRICS);
   const { replicaLabels = [] } = settings;
@@ -49,13 +63,10 @@ export function createIntake(
   };
 
   /** Returns false if the alert is dropped. */
-  const receive = (alert: Alert, nowMs: number): boolean => {
-    const fingerprint = computeFingerprint(alert.labels);
+  const store = (fingerprint: string, posted: Alert): boolean => {
+    const nowMs = posted.updatedAtMs;
     const known = state.alerts.get(fingerprint);
-    if (stalePosts.isStale(alert, known, nowMs)) {
-      counts.dropped.inc({ reason: 'stale' });
-      return false;
-    }
+    const alert = hearing.isDeaf ? withUnheardEnd(posted, known, state.senderOf(fingerprint).via) : posted;
     for (const label of replicaLabels) if (alert.labels.has(label)) counts.withReplicaLabel.inc({ label });
     if (!state.limit.admits(fingerprint, alert, nowMs, (key) => state.alerts.get(key))) {
       counts.limited.inc(settings.alertNamesInMetrics ? { alertname: alert.labels.get('alertname') ?? '' } : {});
@@ -71,7 +82,28 @@ export function createIntake(
     return true;
   };
 
-  return async (posted) => {
+  const stalePosts = new StalePosts();
+  const queuedEnds = new QueuedEnds({
+    alerts: state.alerts,
+    onEnd: (fingerprint, alert) => void store(fingerprint, { ...alert, updatedAtMs: clock.now() }),
+    onDropped: () => counts.dropped.inc({ reason: 'stale' }),
+  });
+
+  /** Returns false if the alert is dropped or kept back. */
+  const receive = (alert: Alert, isFromQueue: boolean): boolean => {
+    const fingerprint = computeFingerprint(alert.labels);
+    if (stalePosts.isStale(alert, state.alerts.get(fingerprint), alert.updatedAtMs)) {
+      counts.dropped.inc({ reason: 'stale' });
+      return false;
+    }
+    return !queuedEnds.keepsBack(fingerprint, alert, isFromQueue) && store(fingerprint, alert);
+  };
+
+  const append = async (count: number): Promise<void> => {
+    if (!(await writer.flush())) counts.kept.inc(count);
+  };
+
+  const putAlerts: Intake['putAlerts'] = async (posted) => {
     const nowMs = clock.now();
     const { resolve_timeout: resolveTimeoutMs } = running.routing().config.global;
     const { matcherMode: mode, dropLabels } = settings;
@@ -79,10 +111,16 @@ export function createIntake(
     const outcomes = validate(posted, nowMs, intake);
     const accepted = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []));
     counts.invalid.inc({ version: 'v2' }, outcomes.length - accepted.length);
-    const received = accepted.filter((alert) => receive(alert, nowMs)).length;
+    const isFull = posted.length >= FULL_REQUEST;
+    const received = accepted.filter((alert) => receive(alert, isFull)).length;
     processing.observe((clock.now() - nowMs) / MS);
-    const isAppended = received === 0 || (await writer.flush());
-    if (!isAppended) counts.kept.inc(received);
+    if (received > 0) await withTimeout(append(received), isFull ? FULL_ANSWER_MS : ANSWER_MS, () => undefined, clock);
     return outcomes;
   };
+
+  const pulse = (): void => {
+    stalePosts.pulse(clock.now());
+    queuedEnds.pulse(clock.now());
+  };
+  return { putAlerts, pulse };
 }

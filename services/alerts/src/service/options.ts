@@ -79,7 +79,7 @@ export interface AlertsOptions extends AlertsConfig {
   readonly instance: AlertsInstance;
   /** Interval between heartbeats. An instance is considered dead once it has missed six. */
   readonly heartbeatMs?: number | undefined;
-  /** The longest that an expired alert waits for a silent peer, or for its sender after an outage. Default an hour. */
+  /** Replaces the limits on how long an expired alert waits for a silent peer, or for its sender after an outage. */
   readonly patienceMs?: number | undefined;
   readonly localCopy?: LocalCopy | undefined;
   readonly observers: readonly AlertsObserver[];

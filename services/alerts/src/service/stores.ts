@@ -16,12 +16,10 @@ import { type SilenceAction, SilenceTopic } from '../silences/silence-topic.ts';
 import { AlertsState } from '../state/alerts-state.ts';
 import { AlertsWriter } from '../state/alerts-writer.ts';
 import { ReadBackCodec } from '../state/read-back-codec.ts';
-import { StalePosts } from '../state/stale-posts.ts';
 import { type AlertsOptions, DEFAULT_HEARTBEAT_MS } from './options.ts';
 import { Saver } from './saver.ts';
 
 const MISSED_HEARTBEATS = 6;
-const PATIENCE_MS = 3_600_000;
 const LOG_TIMEOUT_MS = 3000;
 /** Interval between retries while the log is unavailable. */
 const RETRY_MS = 1000;
@@ -35,7 +33,6 @@ export interface Stores {
   readonly state: AlertsState;
   readonly alertsTopic: FollowedTopic;
   readonly writer: AlertsWriter;
-  readonly stalePosts: StalePosts;
   readonly membership: Membership;
   readonly hearing: Hearing;
   readonly silences: SilenceTopic;
@@ -64,7 +61,7 @@ export function createStores(
   signal: AbortSignal,
   { dispatcher, isLoaded }: Pick<Running, 'dispatcher' | 'isLoaded'>,
 ): Stores {
-  const { log, topics, settings, logger, newId, localCopy, patienceMs = PATIENCE_MS } = options;
+  const { log, topics, settings, logger, newId, localCopy, patienceMs } = options;
   const { name, address, version } = options.instance;
   const { cluster } = settings;
 
@@ -177,8 +174,7 @@ export function createStores(
     },
   });
 
-  const stalePosts = new StalePosts();
-  return { clock, supervisor, state, alertsTopic, writer, stalePosts, membership, hearing, silences, nflog, savers };
+  return { clock, supervisor, state, alertsTopic, writer, membership, hearing, silences, nflog, savers };
 }
 
 /** Logs a silence change with Alertmanager's message and field names, so that existing log searches work. */

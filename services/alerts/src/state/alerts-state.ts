@@ -14,6 +14,7 @@ import {
   type SilenceTable,
 } from '@tandem/alertmanager';
 
+import type { AlertSender } from '../members/hearing.ts';
 import type { DecodedAlertRecord } from './alert-codec.ts';
 import { AlertnameLimit } from './alertname-limit.ts';
 import { Outbox } from './outbox.ts';
@@ -66,6 +67,8 @@ export class AlertsState {
   readonly #incompleteGroups = new Map<string, number>();
   /** The peer that took the latest post of an alert, by fingerprint, unless this instance got that post too. */
   readonly #via = new Map<string, string>();
+  /** The longest lifetime in each alert's episode, by fingerprint. A post that was delayed has less of it left. */
+  readonly #lifetimesMs = new Map<string, number>();
   #grouping: Grouping | undefined;
 
   constructor(instance: string, silences: SilenceTable, perAlertnameLimit: number, onLateCopy?: () => void) {
@@ -90,9 +93,8 @@ export class AlertsState {
     for (const { id } of before?.values() ?? []) if (grouping.groups.get(id) === undefined) this.groupEnded(id);
   }
 
-  /** Returns the peer on which this instance depends to hear of an alert, if any. */
-  via(fingerprint: string): string | undefined {
-    return this.#via.get(fingerprint);
+  senderOf(fingerprint: string): AlertSender {
+    return { via: this.#via.get(fingerprint), lifetimeMs: this.#lifetimesMs.get(fingerprint) ?? 0 };
   }
 
   /** Accepts an alert that was posted to this instance. */
@@ -209,6 +211,7 @@ export class AlertsState {
       this.#silences.forgetAlert(fingerprint);
       this.limit.delete(fingerprint, alert);
       this.#via.delete(fingerprint);
+      this.#lifetimesMs.delete(fingerprint);
       this.#incompleteAlerts.delete(fingerprint);
     } else {
       this.#incompleteAlerts.set(fingerprint, appendedAtMs);
@@ -253,11 +256,14 @@ export class AlertsState {
   }
 
   #put(fingerprint: string, before: Alert | undefined, alert: Alert, atMs: number): readonly TimerChange[] {
+    const isSameEpisode = before !== undefined && alert.startsAtMs <= before.endsAtMs;
+    const longestMs = isSameEpisode ? (this.#lifetimesMs.get(fingerprint) ?? 0) : 0;
+    this.#lifetimesMs.set(fingerprint, Math.max(longestMs, alert.endsAtMs - alert.updatedAtMs));
     const grouping = this.#grouping;
     if (grouping === undefined) return [];
     grouping.inhibitor.put(fingerprint, alert);
     // Another copy of a resolution must not bring the alert back to a group that has reported it.
-    const wasResolved = before !== undefined && isResolved(before, atMs) && alert.startsAtMs <= before.endsAtMs;
+    const wasResolved = isSameEpisode && isResolved(before, atMs);
     if (wasResolved && isResolved(alert, atMs)) {
       // A sender's first word on an alert that had only expired ends any doubt about it.
       if (!isResolved(before, before.updatedAtMs)) grouping.groups.refresh(alert, fingerprint);

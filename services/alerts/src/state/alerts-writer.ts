@@ -24,9 +24,15 @@ export class AlertsWriter {
   #current: Promise<boolean> | undefined;
   #next: Promise<boolean> | undefined;
   #isUnavailable = false;
+  #isAppendOwed = false;
 
   constructor(options: AlertsWriterOptions) {
     this.#options = options;
+  }
+
+  /** Whether an append has failed or is overdue, and none has succeeded since. */
+  get isStuck(): boolean {
+    return this.#isUnavailable && this.#isAppendOwed;
   }
 
   /**
@@ -78,10 +84,12 @@ export class AlertsWriter {
     const outgoing = state.outbox.take();
     const records = [...encodeChanges(outgoing, codec, state.alerts, clock.now())];
     const positions: Position[] = [];
+    this.#isAppendOwed = true;
     try {
       for (let from = 0; from < records.length; from += MAX_RECORDS) {
         positions.push(...(await topic.append(records.slice(from, from + MAX_RECORDS))));
       }
+      this.#isAppendOwed = false;
       return positions;
     } catch (error) {
       state.outbox.putBack(outgoing);

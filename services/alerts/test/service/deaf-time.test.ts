@@ -113,15 +113,28 @@ describe('an alert that is posted to one of two instances', () => {
     expect(story(world)).toEqual(['X fires', 'X ends']);
   });
 
-  it('pages again without the log, if it has ended on one and begins anew on the other', async () => {
+  it.each([8000, LIFETIME_MS])('pages without the log if it ends, and begins on the other after %i ms', async (ms) => {
     const { world, all, sender, cutOff } = await paged(['a', 'b']);
     cutOff.add('a').add('b');
     sender.resolve();
-    await world.run(LIFETIME_MS);
+    await world.run(ms);
     Sender.start(world, all.slice(1));
     await world.run(LIFETIME_MS);
     expect(story(world)).toEqual(['X fires', 'X ends', 'X fires']);
+    cutOff.clear();
+    await world.run(LIFETIME_MS);
+    expect(story(world).slice(3)).not.toContain('X ends');
   });
+});
+
+it('a replica that begins to fire during an outage does not shut out the other', async () => {
+  const { world, all, cutOff } = await paged(['a']);
+  cutOff.add('a');
+  await world.run(8000);
+  Sender.start(world, all).to = [];
+  cutOff.clear();
+  await world.run(LONG_MS);
+  expect(story(world)).toEqual(['X fires']);
 });
 
 it('an alert that is posted to both instances expires on time although one has died', async () => {

@@ -44,7 +44,7 @@ export interface WorldOptions {
 
 export interface ProcessOptions {
   readonly name: string;
-  readonly reachable?: () => boolean;
+  readonly reachable?: (topic: string) => boolean;
   readonly latencyMs?: number;
   readonly skewMs?: number;
   readonly disk?: LocalCopy;
@@ -214,29 +214,29 @@ export class Process {
       await time.pause(ms);
       await this.#alive();
     };
-    const reach = async (): Promise<void> => {
+    const reach = async (topic: string): Promise<void> => {
       await pause(latencyMs);
-      if (reachable()) return;
+      if (reachable(topic)) return;
       await pause(LOOK_MS);
       throw new LogError('unavailable', 'cannot reach the log');
     };
     return {
       partitions: async (topic) => {
-        await reach();
+        await reach(topic);
         return log.partitions(topic);
       },
       bounds: async (topic, partition) => {
-        await reach();
+        await reach(topic);
         return log.bounds(topic, partition);
       },
       append: async (records) => {
-        await reach();
+        await reach(records[0]?.topic ?? '');
         return log.append(records);
       },
       read: async function* (request) {
         for await (const batch of log.read(request)) {
           await pause(latencyMs);
-          while (!reachable()) await pause(LOOK_MS);
+          while (!reachable(request.topic)) await pause(LOOK_MS);
           yield batch;
         }
       },
