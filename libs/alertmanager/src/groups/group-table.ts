@@ -23,7 +23,7 @@ export interface FlushedAlert extends Alert {
   readonly fingerprint: string;
   /** Whether the alert was resolved at the time of the flush. */
   readonly resolved: boolean;
-  /** Whether the alert has expired, but Tandem does not resolve it because it may have missed the sender's next post. */
+  /** Whether the alert, or the one that inhibited it, has expired while Tandem may have missed its next post. */
   readonly isInDoubt?: boolean;
 }
 

@@ -43,7 +43,7 @@ export interface DispatchContext extends Omit<
   readonly writer: Pick<AlertsWriter, 'flush'>;
   readonly silences: SilenceTable;
   readonly observer: AlertsObserver;
-  readonly hearing: Pick<Hearing, 'mayHaveMissed' | 'needsReading'>;
+  readonly hearing: Pick<Hearing, 'mayHaveMissed' | 'needsReading' | 'isOutOfTouch'>;
   /** Reads the alerts to their end if the log answers in time, and tells `hearing`. */
   readonly catchUp: () => Promise<void>;
   /** Returns the number of instances that get to send before this one, given whether its last attempt has failed. */
@@ -356,8 +356,21 @@ export class Dispatcher {
     return this.#routing.groups.alertsAt(id, clock.now()).map((alert) => {
       const isInDoubt = alert.resolved && hearing.mayHaveMissed(alert, state.senderOf(alert.fingerprint));
       if (isInDoubt) doubted.add(alert.fingerprint);
-      return isInDoubt ? { ...alert, resolved: false, isInDoubt } : alert;
+      return isInDoubt || this.#mayStillBeInhibited(alert) ? { ...alert, resolved: false, isInDoubt: true } : alert;
     });
+  }
+
+  /** An alert was inhibited when it was last heard of. That the copy of its source expires first is no news. */
+  #mayStillBeInhibited({ fingerprint, labels, updatedAtMs }: FlushedAlert): boolean {
+    if (!this.#isOutOfTouch(fingerprint)) return false;
+    const source = this.#routing.inhibitor.inhibitedBy(labels, updatedAtMs)?.source;
+    return source !== undefined && this.#isOutOfTouch(source);
+  }
+
+  #isOutOfTouch(fingerprint: string): boolean {
+    const { hearing, state } = this.#context;
+    const alert = state.alerts.get(fingerprint);
+    return alert !== undefined && hearing.isOutOfTouch(alert, state.senderOf(fingerprint));
   }
 
   #slotsOf(integration: Integration): SendSlots {

@@ -64,6 +64,14 @@ export class FollowedTopic {
     this.#open(this.isOpen);
   }
 
+  /** Checks whether every partition tells its end. */
+  async answers(): Promise<boolean> {
+    if (!this.isOpen) return false;
+    const { reader, topic } = this.#options;
+    const asking = Array.from({ length: this.#partitions }, (_, partition) => reader.bounds(topic, partition));
+    return (await Promise.allSettled(asking)).every(({ status }) => status === 'fulfilled');
+  }
+
   /** Waits until all records acknowledged before the call are applied. Returns false if the signal aborts first. */
   async readAllToEnd(): Promise<boolean> {
     const { supervisor, signal } = this.#options;

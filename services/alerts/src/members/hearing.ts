@@ -77,6 +77,12 @@ export class Hearing {
     return !isEndedBySender(alert) && !this.#hadGap(sender) && this.#isUnread(alert, sender);
   }
 
+  /** Checks whether an alert is known only from the log, and news of it may be missing. */
+  isOutOfTouch(alert: Alert, sender: AlertSender): boolean {
+    const isFromLog = sender.via !== undefined || alert.updatedAtMs < this.#startedAtMs;
+    return isFromLog && !isEndedBySender(alert) && this.#hadGap(sender);
+  }
+
   #isUnread({ endsAtMs }: Alert, { via }: AlertSender): boolean {
     return via !== undefined && endsAtMs > this.#readUpToMs;
   }

@@ -7,6 +7,7 @@ import { type DispatchContext, Dispatcher } from '../dispatch/dispatcher.ts';
 import { FailureLog } from '../dispatch/failure-log.ts';
 import { type AlertsConfig, createRouting, type Routing } from '../dispatch/routing.ts';
 import { unexpired } from '../import/snapshot-import.ts';
+import type { FollowedTopic } from '../log/followed-topic.ts';
 import { DISPATCHER_METRICS, INTAKE_METRICS, SILENCE_METRICS } from '../metrics/alerts.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
 import { measuredNotificationLog } from '../nflog/notification-log.ts';
@@ -153,22 +154,26 @@ class Alerts implements AlertsService {
     await this.#stores.nflog.share();
   }
 
-  /** Resolves once the log has stopped answering for the silences, or the signal aborts. */
+  /** Resolves once the log has stopped answering for some partition, or the signal aborts. */
   async #whileLogAnswers(signal: AbortSignal): Promise<void> {
-    const { log, topics } = this.#options;
     const { clock } = this;
     const answers = async (timeout: AbortSignal): Promise<boolean> => {
       while (await sleep(REPAIR_INTERVAL_MS, timeout, clock)) {
-        if ((await log.bounds(topics.silences, 0).catch(() => undefined)) !== undefined) return true;
+        if ((await Promise.all(this.#topics.map((topic) => topic.answers()))).every(Boolean)) return true;
       }
       return false;
     };
     while (await withLogTimeout(answers, { clock, timeoutMs: NO_ANSWER_MS, signal }));
   }
 
-  async #readLog(): Promise<void> {
+  get #topics(): readonly FollowedTopic[] {
     const { alertsTopic, silences, membership, nflog } = this.#stores;
-    const topics = [alertsTopic, silences.topic, membership.topic, nflog.topic];
+    return [alertsTopic, silences.topic, membership.topic, nflog.topic];
+  }
+
+  async #readLog(): Promise<void> {
+    const { membership } = this.#stores;
+    const topics = this.#topics;
     await Promise.all([
       ...topics.map((topic) => topic.follow()),
       membership.topic.readAllToEnd().then(() => {

@@ -144,7 +144,7 @@ export class Instance {
       state: new AlertsState(this.name, this.silences, 0),
       writer: { flush: () => Promise.resolve(true) },
       silences: this.silences,
-      hearing: { mayHaveMissed: () => false, needsReading: () => false },
+      hearing: { mayHaveMissed: () => false, needsReading: () => false, isOutOfTouch: () => false },
       catchUp: () => Promise.resolve(),
       position: options.position,
       peerTimeoutMs: rest.peerTimeoutMs ?? 5000,

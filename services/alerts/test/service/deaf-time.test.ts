@@ -158,3 +158,41 @@ it('an alert that was in doubt at its first tick pages as soon as it is repeated
   await world.run(2000);
   expect(story(world)).toEqual(['X fires']);
 });
+
+describe('an inhibited alert whose stored copy outlasts that of its source', () => {
+  async function inhibited(names: readonly string[]) {
+    const rule = 'inhibit_rules: [{ source_matchers: [alertname=X], target_matchers: [alertname=Y] }]';
+    const stage = await paged(names, `${routesWith('5s')}\n${rule}`);
+    const { world, all } = stage;
+    const post = (to = all[0]): void =>
+      void to?.post({ labels: { alertname: 'Y' }, endsAtMs: world.time.nowMs + 2 * LONG_MS });
+    post();
+    await world.run(1000);
+    return { ...stage, post };
+  }
+
+  it('does not page from a peer that has lost the log', async () => {
+    const { world, cutOff } = await inhibited(['a', 'b']);
+    cutOff.add('b');
+    await world.run(LONG_MS);
+    expect(story(world)).toEqual(['X fires']);
+  });
+
+  it('pages after a downtime only once it is posted without its source', async () => {
+    const { world, restartAfterDowntime, post } = await inhibited(['a']);
+    const a = await restartAfterDowntime();
+    await world.run(6000);
+    expect(story(world)).toEqual(['X fires']);
+    post(a);
+    await world.run(6000);
+    expect(story(world)).toEqual(['X fires', 'Y fires']);
+  });
+
+  it('pages without the log if its source expires where both were posted', async () => {
+    const { world, sender, cutOff } = await inhibited(['a']);
+    cutOff.add('a');
+    sender.to = [];
+    await world.run(LONG_MS);
+    expect(story(world)).toEqual(['X fires', 'Y fires']);
+  });
+});

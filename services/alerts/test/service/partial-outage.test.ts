@@ -37,3 +37,10 @@ describe('an alert that is posted to one of two instances', () => {
     expect(story(world)).toHaveLength(8);
   });
 });
+
+it('an instance that starts without one partition pages at once', async () => {
+  const world = new SimulatedCluster();
+  Sender.start(world, [world.start({ name: 'a', reachable: (topic) => topic !== 'alerts' })]);
+  await world.run(6000);
+  expect(story(world)).toEqual(['X fires']);
+});
