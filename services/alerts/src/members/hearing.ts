@@ -5,6 +5,8 @@ import type { Clock } from '@tandem/runtime/time';
 const PATIENCE_MS = 3_600_000;
 /** A peer that falls silent may only have lost the log, and go on taking posts. */
 const PEER_PATIENCE_MS = 24 * 3_600_000;
+/** Prometheus gives a request up after this time, and sends the next one from its queue. */
+const NEXT_REQUEST_MS = 10_000;
 
 interface HearingOptions {
   readonly clock: Pick<Clock, 'now'>;
@@ -40,6 +42,7 @@ export class Hearing {
   readonly #startedAtMs: number;
   #own: HeartbeatRun | undefined;
   #readUpToMs = -Infinity;
+  #heardLateAtMs = -Infinity;
 
   constructor(options: HearingOptions) {
     this.#options = options;
@@ -59,6 +62,11 @@ export class Hearing {
     for (const [peer, run] of this.#peers) if (this.#isGivenUp(run)) this.#peers.delete(peer);
   }
 
+  /** Notes that a sender's queue is long enough for alerts to expire while their repetitions wait in it. */
+  heardLate(): void {
+    this.#heardLateAtMs = this.#options.clock.now();
+  }
+
   /** Notes that all alerts which had reached the log by a time have been read. */
   readAlertsUpTo(timeMs: number): void {
     this.#readUpToMs = timeMs;
@@ -69,7 +77,8 @@ export class Hearing {
    * last until 10:04. If the instance is down from 10:01 to 10:07, its sender has until 10:11.
    */
   mayHaveMissed(alert: Alert, sender: AlertSender): boolean {
-    return !isEndedBySender(alert) && (this.#hadGap(sender) || this.#isUnread(alert, sender));
+    if (isEndedBySender(alert)) return false;
+    return this.#hadGap(sender) || this.#isUnread(alert, sender) || this.#mayBeQueued(alert, sender);
   }
 
   /** Checks whether reading the alerts to their end would settle that. Their partitions can fail or lag alone. */
@@ -81,6 +90,12 @@ export class Hearing {
   isOutOfTouch(alert: Alert, sender: AlertSender): boolean {
     const isFromLog = sender.via !== undefined || alert.updatedAtMs < this.#startedAtMs;
     return isFromLog && !isEndedBySender(alert) && this.#hadGap(sender);
+  }
+
+  #mayBeQueued({ endsAtMs }: Alert, { lifetimeMs }: AlertSender): boolean {
+    const { clock, patienceMs = PATIENCE_MS } = this.#options;
+    const isQueueLong = Math.abs(clock.now() - this.#heardLateAtMs) < Math.max(lifetimeMs, NEXT_REQUEST_MS);
+    return isQueueLong && clock.now() < endsAtMs + patienceMs;
   }
 
   #isUnread({ endsAtMs }: Alert, { via }: AlertSender): boolean {

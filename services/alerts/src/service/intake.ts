@@ -12,7 +12,7 @@ import { withTimeout } from '@tandem/runtime/time';
 import type { ApiBackend } from '../api/backend.ts';
 import { DISPATCHER_METRICS, INTAKE_METRICS } from '../metrics/alerts.ts';
 import { sizeProblem } from '../state/alert-size.ts';
-import { QueuedEnds } from '../state/queued-ends.ts';
+import { isOverdue, QueuedEnds } from '../state/queued-ends.ts';
 import { mayBeDelayed, StalePosts } from '../state/stale-posts.ts';
 import { withUnheardEnd } from '../state/unheard-end.ts';
 import type { AlertsOptions } from './options.ts';
@@ -92,7 +92,9 @@ export function createIntake(
   /** Returns false if the alert is dropped or kept back. */
   const receive = (alert: Alert, isFromQueue: boolean): boolean => {
     const fingerprint = computeFingerprint(alert.labels);
-    if (stalePosts.isStale(alert, state.alerts.get(fingerprint), alert.updatedAtMs)) {
+    const known = state.alerts.get(fingerprint);
+    if (isFromQueue && isOverdue(alert, known)) hearing.heardLate();
+    if (stalePosts.isStale(alert, known, alert.updatedAtMs)) {
       counts.dropped.inc({ reason: 'stale' });
       return false;
     }

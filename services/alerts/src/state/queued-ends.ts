@@ -69,6 +69,15 @@ export class QueuedEnds {
   }
 }
 
+/**
+ * Checks whether a repetition is so late that it may expire before the next one comes. For example, it moves the end
+ * by a minute, and has only 40 s left.
+ */
+export function isOverdue({ startsAtMs, endsAtMs, updatedAtMs }: Alert, known: Alert | undefined): boolean {
+  if (known === undefined || known.resolvedAtMs === known.endsAtMs || startsAtMs > known.endsAtMs) return false;
+  return endsAtMs > known.endsAtMs && endsAtMs - updatedAtMs < 1.5 * (endsAtMs - known.endsAtMs);
+}
+
 /** A repetition ends at least a lifetime after the alert's start. Half of that allows for senders that differ. */
 function mayBeRepetition({ startsAtMs, endsAtMs }: Alert, known: Alert | undefined): boolean {
   if (endsAtMs <= (known?.resolvedAtMs ?? -Infinity)) return false;

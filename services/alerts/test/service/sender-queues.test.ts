@@ -33,6 +33,20 @@ describe('repetitions from a sender’s long queue', () => {
     expect(await a.metrics.render()).toMatch(/dropped_alerts_total\{reason="stale"\} [1-9]/u);
   });
 
+  it('keep an alert from expiring between them, for as long as they come', async () => {
+    const world = new SimulatedCluster({ config: routesWith('1s'), partitions: 1 });
+    const a = world.start({ name: 'a' });
+    // They are made 5 s apart, and arrive 7 s apart.
+    for (let count = 0; count < 13; count++) {
+      void postBatch(a, START_MS + LIFETIME_MS + count * 5000);
+      await world.run(7000);
+    }
+    void postBatch(a, world.time.nowMs + LIFETIME_MS);
+    expect(story(world)).toEqual(['X fires']);
+    await world.run(LIFETIME_MS + 2000);
+    expect(story(world)).toEqual(['X fires', 'X ends']);
+  });
+
   it('end nothing if the fresh ones go to a peer', async () => {
     const { world, a } = await firing();
     void postBatch(a, world.time.nowMs - 500);
