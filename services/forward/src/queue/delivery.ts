@@ -6,6 +6,7 @@ import type { Target } from '../config/target.ts';
 import type { PartitionObserver, WriteClient } from '../observer.ts';
 import type { Body } from '../prepare/preparer.ts';
 import { confirmed, type FailedAttempt, type Refusal, unexplained, type Verdict, verdictOf } from '../verdict.ts';
+import { afterFailure, afterProbe, type Content, isStuck, type RequestFailure } from './after-failure.ts';
 import { InterruptedError } from './concurrently.ts';
 import { oneSampleOf } from './divide.ts';
 import type { RateLimit } from './rate-limit.ts';
@@ -35,12 +36,6 @@ export interface DeliveryOptions {
   readonly now: () => number;
 }
 
-/**
- * What a request holds: one or several records, a `half` of a request that was stuck while other data got through,
- * series that are set `aside`, or the `last` part, which is divided no further.
- */
-export type Content = 'record' | 'records' | 'half' | 'aside' | 'last';
-
 /** A request keeps failing, and its halves may pass. It has a status if series can be the cause and a rate limit cannot. */
 export type Setback = Refusal | { readonly kind: 'stuck'; readonly status: number | undefined };
 
@@ -53,20 +48,12 @@ interface Unsent {
   readonly isFull: () => boolean;
 }
 
-/** A request is stuck after this many failures in a row. */
-const PATIENCE = 5;
 /** After a failure that took this long, the other tenants cannot wait for further ones. */
 const SLOW_MS = 1000;
-/** Data is at fault once it has failed this often in a row while other data passed. Half do for a proven status. */
-const PROOFS = 8;
 /** After a probe has failed too, the round tries no other for a tenth of the time that it has failed, or this long. */
 const MAX_PAUSE_MS = 30_000;
-/** Series that are set aside need no probe if the target has accepted samples within this time. */
-const RECENT_MS = 60_000;
 /** A 429, a 401 or 403 and a wrong route are mostly about one tenant, so they need no probe either. */
 const TENANT_REASONS: ReadonlySet<FailedAttempt['reason']> = new Set(['throttled', 'not-accepted', 'misconfigured']);
-/** No limit of size is as low as this. */
-const SMALL_SAMPLES = 100;
 
 /**
  * Sends the requests of one tenant in one round, and finds who is to blame for a failure. Whatever the status, data is
@@ -102,6 +89,7 @@ export class Delivery {
    */
   async send(request: Body, content: Content): Promise<Setback | 'accepted' | 'accepted-late'> {
     const { target, limits, rate, aside, observer, stopping, abandon, now } = this.#options;
+    const policy = { firstMs: target.queue.minBackoffMs, maxMs: target.queue.maxBackoffMs };
     let proofs = 0;
     let failures = 0;
     try {
@@ -116,39 +104,29 @@ export class Delivery {
         const { reason, message, retryAfterMs = 0 } = verdict.attempt;
         // Known words and a `Retry-After` are taken at their word.
         const status = verdict.isKnown || retryAfterMs > 0 ? undefined : verdict.attempt.status;
-        const isProven = status !== undefined && aside.proven.has(status);
-        const refusal = unexplained(request, `HTTP ${status}: ${message}, while it takes other samples`);
-        const stuck = { kind: 'stuck', status: reason === 'throttled' ? undefined : status } as const;
-        if (content === 'aside' && isProven && now() - (limits.accepted[0]?.atMs ?? 0) < RECENT_MS) return refusal;
-        if (content === 'half' && stuck.status !== undefined) return stuck;
-        const isLast = content === 'last';
-        const isDue = attempt + 1 >= PATIENCE || (isLast && isProven);
-        const isLarge = content === 'records' || (!isLast && request.samples > SMALL_SAMPLES);
-        // A rate limit lets a small probe through, and a timeout gives no answer to compare.
-        const isThrottled = reason === 'throttled' && (isLarge || (!isLast && status !== undefined));
-        const isHalved = isThrottled || (reason === 'timeout' && content === 'records');
-        const isCutOff = reason === 'network' && outcome.outcome === 'retry' && outcome.isUnsent !== true;
-        const isTested = isDue && !isHalved && (status !== undefined || (isCutOff && isLarge));
-        // Every other proof takes two probes, or a balancer with a dead backend could fail this request alone.
-        const passes =
-          isTested && (await this.#takesOtherData()) && (proofs % 2 === 0 || (await this.#takesOtherData()));
-        if (passes && !isLast) return stuck;
-        proofs = passes ? proofs + 1 : 0;
-        if (status !== undefined && proofs >= (isProven ? PROOFS / 2 : PROOFS)) {
-          aside.proven.add(status);
-          return refusal;
+        const failure: RequestFailure = {
+          content,
+          samples: request.samples,
+          attempts: attempt + 1,
+          reason,
+          answer: this.#answerOf(outcome, status),
+          sinceAcceptedMs: now() - (limits.accepted[0]?.atMs ?? 0),
+        };
+        const first = afterFailure(failure);
+        proofs = first === 'probe' ? await this.#prove(proofs) : 0;
+        const reaction = first === 'probe' ? afterProbe(failure, proofs) : first;
+        if (reaction === 'repeat') continue;
+        if (reaction === 'give-up') {
+          if (status !== undefined) aside.proven.add(status);
+          return unexplained(request, `HTTP ${status}: ${message}, while it takes other samples`);
         }
-        if (passes && isProven) continue;
-        const blame = passes ? 'data' : await this.#blameFor(reason, isDue || isSlow);
-        const policy = { firstMs: target.queue.minBackoffMs, maxMs: target.queue.maxBackoffMs };
+        const stuck: Setback = { kind: 'stuck', status: reason === 'throttled' ? undefined : status };
+        if (reaction === 'divide') return stuck;
+        const blame = proofs > 0 ? 'data' : await this.#blameFor(reason, isStuck(failure) || isSlow);
         failures++;
-        await this.#wait(
-          verdict.attempt,
-          failures,
-          backoffMs(proofs || failures, policy),
-          blame === 'tenant' && isSlow ? 'slow-tenant' : blame,
-        );
-        if (isDue && isHalved && !stopping.aborted) return stuck;
+        const waitMs = backoffMs(proofs || failures, policy);
+        await this.#wait(verdict.attempt, failures, waitMs, blame === 'tenant' && isSlow ? 'slow-tenant' : blame);
+        if (reaction === 'wait-and-divide' && !stopping.aborted) return stuck;
       }
     } finally {
       if (failures > 0) observer.settled();
@@ -170,6 +148,20 @@ export class Delivery {
     }
     this.#isWorking ||= verdict.kind !== 'retry';
     return verdict;
+  }
+
+  /** @param status the answer's status, if nothing explains it */
+  #answerOf(outcome: WriteOutcome, status: number | undefined): RequestFailure['answer'] {
+    if (status !== undefined) return this.#options.aside.proven.has(status) ? 'proven' : 'unexplained';
+    if (outcome.outcome !== 'retry' || outcome.status !== undefined) return 'explained';
+    return outcome.isUnsent === true ? 'unsent' : 'none';
+  }
+
+  /** Returns one more proof if the target takes other data, and otherwise none. */
+  async #prove(proofs: number): Promise<number> {
+    // Every other proof takes two probes, or a balancer with a dead backend could fail this request alone.
+    const passes = (await this.#takesOtherData()) && (proofs % 2 === 0 || (await this.#takesOtherData()));
+    return passes ? proofs + 1 : 0;
   }
 
   async #takesOtherData(): Promise<boolean> {

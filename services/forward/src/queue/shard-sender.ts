@@ -3,7 +3,8 @@ import { inTurn } from '@tandem/runtime/time';
 
 import { unexplained } from '../verdict.ts';
 import { concurrently } from './concurrently.ts';
-import type { Content, Delivery, DeliveryOptions, Setback } from './delivery.ts';
+import type { Content } from './after-failure.ts';
+import type { Delivery, DeliveryOptions, Setback } from './delivery.ts';
 import { groupsOf, halvesBySeries, halvesByTime, shardsOf } from './divide.ts';
 import { add, fits, join, type Piece, sizeOf } from './piece.ts';
 import type { Round } from './round.ts';

@@ -7,7 +7,8 @@ import { forwardSection } from '../../src/config/index.ts';
 import { targetSettings } from '../../src/config/target.ts';
 import type { PartitionObserver, WriteClient } from '../../src/observer.ts';
 import type { Body } from '../../src/prepare/preparer.ts';
-import { type Content, Delivery, type DeliveryOptions } from '../../src/queue/delivery.ts';
+import type { Content } from '../../src/queue/after-failure.ts';
+import { Delivery, type DeliveryOptions } from '../../src/queue/delivery.ts';
 import { SetAside } from '../../src/queue/set-aside.ts';
 import { TargetLimits } from '../../src/queue/target-limits.ts';
 
