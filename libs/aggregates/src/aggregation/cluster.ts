@@ -15,7 +15,7 @@ export class Cluster {
   pausedMs = 0;
   /** The append time of the record that ended that silence. */
   resumedMs = 0;
-  /** The append time of its last late sample. */
+  /** The append time of its last late sample from before the end of that silence. */
   lateMs = 0;
 
   constructor(tenant: string, name: string) {
@@ -39,6 +39,6 @@ export class Cluster {
   }
 
   noteTaken(timeMs: number, appendedMs: number): void {
-    if (appendedMs - timeMs > LATE_MS) this.lateMs = appendedMs;
+    if (timeMs < this.resumedMs && appendedMs - timeMs > LATE_MS) this.lateMs = appendedMs;
   }
 }

@@ -27,10 +27,6 @@ interface WaitingAggregate {
 export const DELIVERY_MS = 6000;
 /** A fill comes within this time, and a request on a dead connection times out after it. */
 const BACKLOG_MS = 30_000;
-/** A silence that is longer than this is an outage. One at a failover is shorter. */
-const OUTAGE_MS = 45_000;
-/** After an outage, a sender's queues resume up to this far apart, because each may try several dead connections. */
-const RESUMING_MS = 300_000;
 /** The last samples of a cluster that stays silent are sent before a store finds them too old. */
 const SILENT_MS = 1_800_000;
 
@@ -54,7 +50,7 @@ export function isReady(
   const deadlineMs = Math.max(
     cutMs + (hasAny ? DELIVERY_MS : BACKLOG_MS),
     lateMs + (lateMs > cutMs + LATE_MS ? BACKLOG_MS : DELIVERY_MS),
-    endOfBacklog(cluster, cutMs, intervalMs),
+    endOfBacklog(cluster, cutMs),
   );
   return cluster.newestMs > cutMs && nowMs >= deadlineMs;
 }
@@ -69,13 +65,10 @@ function isInStore({ isStale, timeMs, members }: WaitingAggregate): boolean {
 }
 
 /**
- * Returns until when the backlog of a cluster's last silence may still bring samples of an interval. If the silence
- * began at 12:00, a queue that has not resumed lacks the first scrape after 12:00. A series that has come as far as
- * 12:03 is in a queue that works, so it is waited for only while late samples keep coming.
+ * Returns until when the backlog of a cluster's last silence may still bring samples of an interval. That is for as long
+ * as samples from that silence keep coming. A queue that resumes later looks like series that have ended, so its growth
+ * goes into a late series.
  */
-function endOfBacklog({ pausedMs, resumedMs, lateMs }: Cluster, cutMs: number, intervalMs: number): number {
-  if (lateMs < resumedMs || cutMs < pausedMs - BACKLOG_MS) return 0;
-  const lastMs = resumedMs + RESUMING_MS;
-  const mayBeStuck = resumedMs - pausedMs > OUTAGE_MS && cutMs < pausedMs + 2 * intervalMs;
-  return mayBeStuck ? lastMs : Math.min(lastMs, lateMs + BACKLOG_MS);
+function endOfBacklog({ pausedMs, resumedMs, lateMs }: Cluster, cutMs: number): number {
+  return lateMs < resumedMs || cutMs < pausedMs - BACKLOG_MS ? 0 : lateMs + BACKLOG_MS;
 }

@@ -143,3 +143,20 @@ test('a series that ends without a marker during an outage does not hold up its 
   await site.runTo(445);
   expect(rateOver(1)(site.reduced, ms(445))).toBeCloseTo(100, 0);
 });
+
+test.each([0, 25])(
+  'a series that ends without a marker as an outage begins holds up no aggregate, beside a job that is %d s late',
+  async (delay) => {
+    const site = await startSite();
+    site.sender.add((second) => ({ ...hits(100)(second), queue: second < 270 ? 1 : 5 }));
+    site.sender.add(() => ({ hits_total: 1, queue: 0 }), { to: TROUBLE_FROM, ageAt: () => 0 });
+    site.sender.add(() => ({ late_bucket: 1 }), { labels: { part: 'late' } }).delay = delay;
+    await site.runTo(TROUBLE_FROM);
+    site.sender.cut.add(0).add(1);
+    await site.runTo(300);
+    site.sender.cut.clear();
+    await site.runTo(365);
+    expect(site.reduced.sum('queue', ms(365))).toBe(site.raw.sum('queue', ms(365)));
+    expect(rateOver(1)(site.reduced, ms(365))).toBeCloseTo(100, 0);
+  },
+);
