@@ -106,6 +106,11 @@ export const ROLLUP_METRICS = {
     name: 'tandem_rollup_long_window_trimmed_seconds',
     help: 'Time that the longest window lacks at its start, because the embedded log or stream.windows_retention_size left no room for it.',
   }),
+  lookback: gauge({
+    name: 'tandem_rollup_lookback_seconds',
+    help: 'How far the rule with the longest window reads the log again after a restart. A long window counts as an hour.',
+    labels: ['rule_group', 'rule'],
+  }),
   lagRecords: gauge({
     name: 'tandem_rollup_lag_records',
     help: 'Consumer lag in offsets, by partition of deduped.',

@@ -23,6 +23,7 @@ import { Present } from './source/present.ts';
 import type { SourcePeer } from './source/source-checks.ts';
 import type { SourceObserver } from './source/source-observer.ts';
 import { SourcePartition } from './source/source-partition.ts';
+import { longestWindowIn } from './status/longest-window.ts';
 import { RuleStatus } from './status/rule-status.ts';
 import type { GroupReport } from './status/rules-report.ts';
 import type { ActiveRules } from './versions/active-rules.ts';
@@ -77,6 +78,7 @@ export function createRollup(options: RollupOptions): RollupService {
   const rebuilding = new Set<Claim>();
   let hasCaughtUp = false;
   const stopping = new AbortController();
+  publishLookback(options);
   const parts = createSharedParts(options);
   const status = new RuleStatus(options.rules);
   const supervisor = new Supervisor(options);
@@ -121,6 +123,21 @@ export function createRollup(options: RollupOptions): RollupService {
         : `the windows of ${rebuilding.size} partitions are being rebuilt`;
     },
   };
+}
+
+function publishLookback({ rules, metrics }: RollupOptions): void {
+  const { lookback } = metrics.instruments(ROLLUP_METRICS);
+  let published: readonly PlannedGroup[] | undefined;
+  let labels: Record<'rule_group' | 'rule', string> | undefined;
+  metrics.beforeRead(() => {
+    if (published === rules.groups) return;
+    published = rules.groups;
+    const longest = longestWindowIn(published);
+    if (labels !== undefined) lookback.remove(labels);
+    if (longest === undefined) return;
+    labels = { rule_group: groupLabel(longest.planned), rule: longest.rule };
+    lookback.set(labels, longest.reachMs / 1000);
+  });
 }
 
 function createSharedParts({ log, settings, rules, layout, metrics, now }: RollupOptions): SharedParts {

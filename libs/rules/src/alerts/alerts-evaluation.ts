@@ -208,7 +208,7 @@ export class AlertsEvaluation {
       const { sureness, offers } = this.#options;
       const sureMs = sureTimesOf(planned, sureness?.sureFrom, resultsOf);
       const isFilling = before.length > 0 && planned.reads !== undefined && sureness?.isFilling(planned.reads);
-      const next = despiteLoss(planned, lack, (own, all) =>
+      const next = despiteLoss(planned, { lack, timeMs, resultsOf }, (own, all) =>
         nextAlerts(own, all, { ...rule, isFilling, offers }, timeMs, sureMs),
       );
       const alerts = missing

@@ -43,7 +43,7 @@ export const EXACT: Certainty = { sureMs: ALWAYS, allMs: ALWAYS, lowMs: ALWAYS, 
 /** Older samples in the window can only raise these, and they are never negative. */
 const COUNTING = /^(?:rate|increase|changes|resets|count_over_time)$/u;
 /** These read only the newest samples of their window. */
-const NEWEST = /^(?:irate|idelta|last_over_time|present_over_time)$/u;
+const NEWEST = /^(?:irate|idelta|present_over_time)$/u;
 /** These rise with their first argument. */
 const RISING = /^(?:label_\w+|sort\w*|vector|ceil|floor|round|sqrt|exp|ln|log\d+|clamp\w*)$/u;
 
@@ -94,6 +94,7 @@ function ofCall({ name, args }: Call, lookup: Lookup): Certainty {
   const [first] = args;
   if (name.startsWith('absent')) return { ...EXACT, sureMs: allMs, allMs: sureMs, isNonNegative: true };
   if (name === 'scalar') return valuesFrom(EXACT, exactMs);
+  if (name === 'last_over_time') return joint;
   if (name === 'max_over_time') return { ...joint, lowMs: max(lowMs, sureMs), highMs: max(highMs, allMs) };
   if (name === 'min_over_time') return { ...joint, lowMs: max(lowMs, allMs), highMs: max(highMs, sureMs) };
   if (name === 'sum_over_time') return summed(joint);

@@ -7,7 +7,7 @@ import { isLong, type RuleReads, type SelectorReads } from './rule-reads.ts';
 import { LOOKBACK_MS } from './series-program.ts';
 
 /** After a loss, every series that still exists is taken to have a sample within this time. */
-const RETURN_MS = 60_000;
+export const RETURN_MS = 60_000;
 
 /** A time whose samples may be missing from the log. Times are Unix ms. */
 export interface LostTime {
@@ -17,6 +17,10 @@ export interface LostTime {
   readonly lastMs: number;
   /** All later samples are there. */
   readonly toMs: number;
+  /** When rules lost the samples, if they had them in memory for longer than the log did. */
+  readonly noticedMs?: number | undefined;
+  /** Whether only results of rules are missing, and no samples of the stream. */
+  readonly isOfHistory?: boolean;
 }
 
 /** What a rule lacks at an evaluation. */
@@ -35,51 +39,70 @@ interface Reach {
 }
 
 const NO_REACH: Reach = { afterEndMs: -Infinity, afterLastMs: -Infinity };
+const OWN_TIME: Reach = { ...NO_REACH, afterEndMs: 0 };
 const PRESENCE: Reach = { ...NO_REACH, afterEndMs: RETURN_MS };
 /** A sample from before the loss would stand in for the lost ones, or outlive a lost stale marker. */
 const INSTANT: Reach = { afterEndMs: RETURN_MS, afterLastMs: LOOKBACK_MS };
 
 const reaches = new WeakMap<RuleReads, Reach>();
+const reachesInHistory = new WeakMap<RuleReads, Reach>();
 
 /** Returns the least time that covers some others. */
 export function spanning(all: readonly LostTime[]): LostTime {
+  const noticed = all.flatMap(({ noticedMs }) => noticedMs ?? []);
   return {
     fromMs: Math.min(...all.map(({ fromMs }) => fromMs)),
     lastMs: Math.max(...all.map(({ lastMs }) => lastMs)),
     toMs: Math.max(...all.map(({ toMs }) => toMs)),
+    ...(noticed.length > 0 && { noticedMs: Math.max(...noticed) }),
   };
 }
 
 /** Returns what a rule or subquery lacks at a time, if anything. */
 export function lackOf(group: PlannedGroup, rule: PlannedRule, lost: LostTime, timeMs: number): Lack | undefined {
-  const { afterEndMs, afterLastMs } = reachOfRule(group, rule);
+  const { afterEndMs, afterLastMs } = reachOfRule(group, rule, lost);
   const untilMs = Math.max(lost.toMs + afterEndMs, lost.lastMs + afterLastMs);
   if (timeMs <= lost.fromMs || timeMs >= untilMs) return undefined;
-  return { of: timeMs < lost.toMs + RETURN_MS ? 'samples' : 'past', lost, untilMs };
+  // If a window merely begins late, no sample from before the loss stands in for a series that has yet to return.
+  const returnMs = lost.noticedMs !== undefined && lost.lastMs === 0 ? 0 : RETURN_MS;
+  return { of: timeMs < lost.toMs + returnMs ? 'samples' : 'past', lost, untilMs };
 }
 
-function reachOfRule({ group }: PlannedGroup, { reads }: PlannedRule): Reach {
+/** Returns the evaluation from which a selector lacks no sample, Unix ms. */
+export function wholeAfter(lost: LostTime, selector: Selector, reads: SelectorReads): number {
+  return lost.toMs + reachOfSelector(selector, reads, lost).afterEndMs;
+}
+
+function reachOfRule({ group }: PlannedGroup, { reads }: PlannedRule, lost: LostTime): Reach {
+  if (lost.isOfHistory === true) return reads === undefined ? NO_REACH : reachOf(reads, lost);
   // An aggregation reads the samples of its interval, and the one before them.
   if (reads === undefined) return later(INSTANT, group.intervalMs);
   // Even a constant runs only for the clusters that have samples.
-  return longest([reachOf(reads), group.perCluster === undefined ? NO_REACH : PRESENCE]);
+  return longest([reachOf(reads, lost), group.perCluster === undefined ? NO_REACH : PRESENCE]);
 }
 
-function reachOf(rule: RuleReads): Reach {
-  const known = reaches.get(rule);
+function reachOf(rule: RuleReads, lost: LostTime): Reach {
+  const cache = lost.isOfHistory === true ? reachesInHistory : reaches;
+  const known = cache.get(rule);
   if (known !== undefined) return known;
   // A cycle of rules ends here.
-  reaches.set(rule, NO_REACH);
-  const reach = longest(Array.from(rule.selectors, ([selector, reads]) => reachOfSelector(selector, reads)));
-  reaches.set(rule, reach);
+  cache.set(rule, NO_REACH);
+  const reach = longest(Array.from(rule.selectors, ([selector, reads]) => reachOfSelector(selector, reads, lost)));
+  cache.set(rule, reach);
   return reach;
 }
 
-function reachOfSelector({ rangeMs, offsetMs = 0 }: Selector, { windows, sources }: SelectorReads): Reach {
-  const ofSources = longest(sources.map(reachOf));
+function reachOfSelector(
+  { rangeMs, offsetMs = 0 }: Selector,
+  { windows, sources }: SelectorReads,
+  lost: LostTime,
+): Reach {
+  const ofSources = longest(sources.map((source) => reachOf(source, lost)));
   const ofWindows = windows.map((window) => {
     // A window of days must not be without results for as long.
     const spanMs = Math.min((rangeMs ?? LOOKBACK_MS) + offsetMs, isLong(window) ? UNSEALED_MS : Infinity);
+    if (lost.isOfHistory === true)
+      return window.stage === 'history' ? later(longest([OWN_TIME, ofSources]), spanMs) : NO_REACH;
     // The history also has the alerts, which are no sources.
     if (window.stage === 'history') return later(sources.length === 0 ? PRESENCE : ofSources, spanMs);
     return rangeMs === undefined && !isLong(window) ? later(INSTANT, offsetMs) : { ...NO_REACH, afterEndMs: spanMs };

@@ -89,7 +89,7 @@ export function spaceFindings({ stream }: DoctorConfig, instances: readonly Inst
     findings.push(
       warning(
         'The log is so short of space that it frees rejects, or the history of samples, notifications and commands.',
-        `This loses no undelivered sample, but a failover or restart can leave a gap or a short window. To keep them, ${ENLARGE}.`,
+        `This loses no undelivered sample, but a failover or restart can leave a gap or pause rules. To keep them, ${ENLARGE}.`,
       ),
     );
   }
@@ -102,7 +102,20 @@ export function spaceFindings({ stream }: DoctorConfig, instances: readonly Inst
       ),
     );
   }
-  return findings;
+  return [...findings, ...shortLogFindings(instances)];
+}
+
+function shortLogFindings(instances: readonly Instance[]): readonly Finding[] {
+  const roomSeconds = largest(figuresOf(instances, 'tandem_log_history_room_seconds')) ?? Infinity;
+  const [longest] = seriesOf(instances, 'tandem_rollup_lookback_seconds').toSorted((a, b) => b.value - a.value);
+  if (longest === undefined || longest.value <= roomSeconds) return [];
+  const { rule = '', rule_group: group = '' } = longest.labels;
+  return [
+    warning(
+      `The volume is too small for the rule ${rule} of ${group}.`,
+      `It looks back ${formatSeconds(longest.value)}, and the log holds ${formatSeconds(roomSeconds)} at today’s rate. After a restart or reload, such rules record nothing and may page late until their windows have filled. Shorten their ranges, or ${ENLARGE}.`,
+    ),
+  ];
 }
 
 function roomForWindows({ driver, windows_retention_size: limit }: DoctorConfig['stream']): string {

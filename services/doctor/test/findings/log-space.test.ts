@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { instanceOf, NOW_MS } from '@tandem/admin/test/reports';
 import type { LogUsage } from '@tandem/log/embedded';
 
-import { spaceFacts } from '../../src/findings/log-space.ts';
+import { spaceFacts, spaceFindings } from '../../src/findings/log-space.ts';
 import { configFromText } from '../config.ts';
 
 function topicOf(name: string, reachesBackToMs: number): LogUsage['topics'][number] {
@@ -22,4 +22,15 @@ test.each([
     'Bridges an outage of': text,
     'Replay reaches back to': expect.stringContaining('(10m ago)'),
   });
+});
+
+test.each([
+  [719, ['The volume is too small for the rule NoBackup of rules.yml;db.']],
+  [720, []],
+])('a rule that looks back 720 seconds, on a log with room for %d, gives %j', (value, problems) => {
+  const instance = instanceOf({
+    tandem_log_history_room_seconds: [{ value }],
+    tandem_rollup_lookback_seconds: [{ value: 720, labels: { rule: 'NoBackup', rule_group: 'rules.yml;db' } }],
+  });
+  expect(spaceFindings(configFromText(''), [instance]).map(({ problem }) => problem)).toEqual(problems);
 });

@@ -35,7 +35,6 @@ import {
   tenantOf,
   timeOf,
 } from '@tandem/rules/lanes';
-import { type Lack, lackOf } from '@tandem/rules/reads';
 import { entryOf } from '@tandem/runtime/maps';
 
 import type { Outset } from '../pending/first-steps.ts';
@@ -319,10 +318,9 @@ export class GroupState {
     };
     const isInactive = partials === undefined;
     const context = { tenant, timeMs, isPrimary, isInactive, history, provisional, originsInHistory, lastOf };
-    const lacking = lost && ((rule: PlannedRule): Lack | undefined => lackOf(planned, rule, lost, timeMs));
     const tick = evaluateRules(planned, partials ?? new Map(), {
       ...context,
-      lackOf: lacking,
+      lackOf: this.lost.lacksOf(planned, lane, timeMs),
       fills: isProvisional ? undefined : this.fills,
       unstoredOf: (rule) => this.#unstored.of(lane, rule),
       alerts: evaluation,

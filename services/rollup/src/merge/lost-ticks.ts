@@ -1,10 +1,13 @@
+import type { PlannedGroup, PlannedRule } from '@tandem/rules/groups';
 import type { Lane } from '@tandem/rules/lanes';
-import { type LostTime, spanning } from '@tandem/rules/reads';
+import { type Lack, lackOf, type LostTime, spanning } from '@tandem/rules/reads';
 
 import { isLossOf, type Loss } from '../records/losses.ts';
 
 /** The losses that sources have named for the ticks of one group. */
 export class LostTicks {
+  /** The results of rules that the history lacks. */
+  ofHistory: LostTime | undefined;
   readonly #byTick = new Map<number, readonly Loss[]>();
 
   note(timeMs: number, losses: readonly Loss[]): void {
@@ -18,6 +21,13 @@ export class LostTicks {
   of(lane: Lane, timeMs: number): LostTime | undefined {
     const own = this.#byTick.get(timeMs)?.filter((loss) => isLossOf(loss, lane)) ?? [];
     return own.length === 0 ? undefined : spanning(own);
+  }
+
+  /** Returns what each rule lacks at a tick, unless nothing is lost. */
+  lacksOf(planned: PlannedGroup, lane: Lane, timeMs: number): ((rule: PlannedRule) => Lack | undefined) | undefined {
+    const all = [this.of(lane, timeMs), this.ofHistory].filter((lost) => lost !== undefined);
+    if (all.length === 0) return undefined;
+    return (rule) => all.flatMap((lost) => lackOf(planned, rule, lost, timeMs) ?? [])[0];
   }
 
   forgetBefore(timeMs: number): void {

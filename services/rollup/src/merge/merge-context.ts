@@ -7,6 +7,7 @@ import type { LogAccess } from '../settings.ts';
 import type { MergeResults } from '../status/rule-status.ts';
 import type { ActiveRules } from '../versions/active-rules.ts';
 import type { KnownTenants } from './known-tenants.ts';
+import type { LostHistory } from './lost-history.ts';
 import type { MergeObserver } from './merge-observer.ts';
 
 export interface MergeOptions extends Pick<
@@ -26,6 +27,7 @@ export interface MergeContext extends MergeOptions {
   readonly access: LogAccess;
   readonly alerts: StoredAlerts;
   readonly tenants: KnownTenants;
+  readonly lostHistory: LostHistory;
   readonly results: MergeResults;
   /** Called when versions of groups have stopped, with those that still run. */
   readonly onEnded: (ended: readonly PlannedGroup[], running: readonly PlannedGroup[]) => void;

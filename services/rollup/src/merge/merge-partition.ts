@@ -5,6 +5,7 @@ import { StoredAlerts } from '../alerting/stored-alerts.ts';
 import type { Past } from '../past/past.ts';
 import { MergeResults } from '../status/rule-status.ts';
 import { KnownTenants } from './known-tenants.ts';
+import { LostHistory } from './lost-history.ts';
 import type { MergeContext, MergeOptions } from './merge-context.ts';
 import { MergeRun } from './merge-run.ts';
 
@@ -23,6 +24,7 @@ export class MergePartition {
       access,
       results: this.results,
       tenants: new KnownTenants(settings.silentTenants),
+      lostHistory: new LostHistory({ ...access, partition, now: options.now }, claim.progress),
       alerts: new StoredAlerts({
         log,
         topic: settings.topics.rollups,
@@ -48,7 +50,7 @@ export class MergePartition {
     const { claim, rules } = this.#context;
     let offset = claim.position;
     // This pins the starting offset for later owners if nothing has been committed yet.
-    await claim.commit(offset);
+    await claim.commit(offset, [], claim.progress);
     try {
       // After a change of the rules it resumes from the committed offset, just as a new owner would.
       for (;;) {

@@ -67,6 +67,7 @@ export class MergeRun {
     const { partition } = claim;
     const checkpoints = await readCheckpoints(log, { topic: settings.topics.rollups, signal: claim.signal });
     const checkpoint = checkpoints[partition] ?? NO_CHECKPOINT;
+    context.lostHistory.lookForDeletion(checkpoint);
     // A primary may have moved, so the other partitions count too.
     tenants.restore(checkpoints.flatMap(({ silentTenants }) => silentTenants));
     await alerts.restore(rules, checkpoints);
@@ -150,12 +151,13 @@ export class MergeRun {
    *   the current record completes may not have been recorded yet.
    */
   async #commit(position = this.#committed): Promise<void> {
-    const { claim } = this.#context;
+    const { claim, lostHistory } = this.#context;
     const next = Math.min(position, ...this.#versions.all.map(({ pending }) => pending.from ?? Infinity));
     const { records, owesCheckpoint } = this.#outbox.take();
     const outputs = owesCheckpoint ? [...records, this.#checkpointRecord()] : records;
     if (outputs.length === 0 && next === this.#committed) return;
-    await claim.commit(next, outputs);
+    if (owesCheckpoint) lostHistory.noteCheckpoint();
+    await claim.commit(next, outputs, lostHistory.progress);
     this.#committed = next;
   }
 
@@ -215,6 +217,7 @@ export class MergeRun {
       recordedMs: Math.max(...Array.from(positions.values(), ({ atMs }) => atMs)),
       longWindows,
       past: this.past,
+      lostHistory: this.#context.lostHistory,
       positionOf: ({ id }) => versions.get(id)?.position,
       stateOf: (id) => versions.primarySuccessorOf(id),
       commit: () => this.#commit(),

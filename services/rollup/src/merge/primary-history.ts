@@ -14,6 +14,7 @@ import { readerInto } from '../records/stage-reader.ts';
 import type { LogAccess } from '../settings.ts';
 import type { GroupState } from './group-state.ts';
 import { laneOfResult, readerOf } from './last-recorded.ts';
+import type { LostHistory } from './lost-history.ts';
 
 type Stored = Pick<LogRecord, 'headers' | 'value'> & Partial<Pick<LogRecord, 'key'>>;
 
@@ -32,6 +33,7 @@ interface PrimaryHistoryOptions extends LogAccess {
   readonly stateOf: (id: string) => Pick<GroupState, 'planned' | 'provisionalTick'> | undefined;
   readonly longWindows: LongWindows;
   readonly past: Pick<Past, 'hasNewSteps' | 'takeSteps'>;
+  readonly lostHistory: Pick<LostHistory, 'lookForShortLog'>;
   /** Commits the output so far. */
   readonly commit: () => Promise<void>;
   /** Called for a record or native histogram that cannot be decoded. */
@@ -158,6 +160,7 @@ export class PrimaryHistory {
       else this.#load(history, record);
     });
     loadUntil(Infinity);
+    await this.#options.lostHistory.lookForShortLog(fromMs + CLOCK_SKEW_MS);
     // An aborted read leaves the history incomplete.
     signal.throwIfAborted();
     return history;

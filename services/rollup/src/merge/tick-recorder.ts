@@ -57,6 +57,7 @@ export class TickRecorder {
       if (isFirst) stopped = await this.#begin(group, evaluation);
       await history.prepare(planned, evaluation, isFirst);
     }
+    group.lost.ofHistory = this.#context.lostHistory.lost;
     group.fills = await past.filling.at(planned, timeMs);
     const hasConstants = group.isPrimary && !hasLanePerCluster(planned);
     const whole = hasConstants ? this.#context.tenants.complete(evaluation, planned.group.tenant) : evaluation;

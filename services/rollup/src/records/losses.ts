@@ -11,6 +11,7 @@ export const LOSSES = z.array(
     fromMs: z.number(),
     lastMs: z.number(),
     toMs: z.number(),
+    noticedMs: z.number().optional(),
   }),
 );
 

@@ -1,15 +1,18 @@
 // Finds out which samples of a source the log has lost (SPEC.md, "Lost samples").
 import { firstRecordFrom, readLastRestore } from '@tandem/log';
+import { isFarAhead } from '@tandem/prometheus/series';
 import { hasLanePerCluster, LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
 import { passIn } from '@tandem/rules/lanes';
 import { lackOf, spanning } from '@tandem/rules/reads';
 import { z } from 'zod';
 
+import { readRetainedFromMs } from '../records/log-start.ts';
 import { type Loss, LOSSES } from '../records/losses.ts';
 import { type Delivery, USUAL_DELAY_MS } from '../schedule/delivery.ts';
 import type { TickStep } from '../schedule/schedule.ts';
 import type { SenderClock, SenderName } from '../schedule/sender-clock.ts';
 import type { Senders } from '../schedule/senders.ts';
+import { ACTIVITY, type Activity, activityAfter, assumedActivity, removedUntilMs } from './activity.ts';
 import type { ReplaySource } from './load-samples.ts';
 
 /** A commit's progress must stay short. More losses become one that covers them all. */
@@ -27,7 +30,7 @@ const RESTORE = z.object({
   resumedMs: z.number(),
 });
 
-const STORED = z.object({ restore: RESTORE.optional(), lost: LOSSES.optional() });
+const STORED = z.object({ restore: RESTORE.optional(), lost: LOSSES.optional(), activity: ACTIVITY.optional() });
 
 interface LossesOptions extends Pick<ReplaySource, 'log' | 'claim' | 'settings' | 'present'> {
   readonly observer: { lostTime(loss: Loss): void };
@@ -42,18 +45,21 @@ export class Losses {
   readonly #claimedMs: number;
   #restore: z.infer<typeof RESTORE> | undefined;
   #known: readonly Loss[];
+  #activity: Activity | undefined;
 
   constructor(options: LossesOptions) {
-    const { restore, lost = [] } = STORED.safeParse(JSON.parse(options.claim.progress ?? '{}')).data ?? {};
+    const { restore, activity, lost = [] } = STORED.safeParse(JSON.parse(options.claim.progress ?? '{}')).data ?? {};
     this.#options = options;
     this.#claimedMs = options.present.now();
     this.#restore = restore;
+    this.#activity = activity;
     this.#known = lost.filter(({ toMs }) => toMs + KEPT_MS > this.#claimedMs);
   }
 
   /** What the source commits with its offset. */
   get stored(): z.infer<typeof STORED> {
-    return { restore: this.#restore, lost: this.#known.length === 0 ? undefined : [...this.#known] };
+    const lost = this.#known.length === 0 ? undefined : [...this.#known];
+    return { restore: this.#restore, lost, activity: this.#activity };
   }
 
   /**
@@ -64,15 +70,36 @@ export class Losses {
    */
   async lookForDeletion(recordedMs: number): Promise<boolean> {
     const { log, claim } = this.#options;
-    if (claim.reset === undefined || recordedMs === -Infinity) return false;
+    if (claim.reset === undefined || (claim.reset === 'no-offset' && recordedMs === -Infinity)) return false;
     const { topic, partition, position, signal } = claim;
     const { start, end } = await log.bounds(topic, partition);
     // The records of an earlier layout may lie before a new topic.
     const from = claim.reset === 'new-topic' ? position : start;
     const first = await firstRecordFrom(log, { topic, partition, signal }, { from, until: end });
     const toMs = first?.timestampMs ?? this.#claimedMs;
-    this.#add({ fromMs: 0, lastMs: Math.min(recordedMs, toMs), toMs });
+    this.#add({ fromMs: 0, lastMs: Math.max(0, Math.min(recordedMs, toMs)), toMs, noticedMs: this.#claimedMs });
     return true;
+  }
+
+  /**
+   * Notes that the log no longer has the start of the windows. It is called after a replay, because the log may remove
+   * more during one.
+   *
+   * @param neededMs the oldest time that the next evaluations read
+   */
+  async lookForShortLog(neededMs: number): Promise<void> {
+    const { log, claim, present } = this.#options;
+    const retainedFromMs = await readRetainedFromMs(log, claim);
+    const noticedMs = present.now();
+    this.#activity ??= assumedActivity(retainedFromMs, noticedMs);
+    const toMs = removedUntilMs(this.#activity, retainedFromMs);
+    // A record from a clock that was ahead says nothing about the time of those before it.
+    if (toMs > neededMs && !isFarAhead(toMs, noticedMs)) this.#add({ fromMs: 0, lastMs: 0, toMs, noticedMs });
+  }
+
+  /** Notes the append time of a record. @param reachMs how far the windows reach back */
+  read(appendedMs: number, reachMs: number): void {
+    this.#activity &&= activityAfter(this.#activity, appendedMs, Math.max(reachMs, LOOKBACK_MS));
   }
 
   /**

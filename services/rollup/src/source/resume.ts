@@ -12,6 +12,7 @@ import type { Waiting } from '../schedule/lane-clocks.ts';
 import { SourceEvaluator } from '../schedule/source-evaluator.ts';
 import { type Kept, parseKept, withLanesBehind } from './kept-windows.ts';
 import { type ReplaySource, replayWindows } from './load-samples.ts';
+import type { Losses } from './losses.ts';
 import type { SourceObserver } from './source-observer.ts';
 import { withoutTakenBack } from './taken-back.ts';
 
@@ -22,6 +23,7 @@ interface ResumeOptions extends Omit<ReplaySource, 'counting'> {
   /** When this instance began to run its present rules, Unix ms. */
   readonly loadedAtMs: number;
   readonly longWindows: LongWindows;
+  readonly losses: Pick<Losses, 'lookForShortLog'>;
   readonly waiting: () => Waiting;
   readonly observer: Pick<SourceObserver, 'takenBack'>;
 }
@@ -71,6 +73,7 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   );
   const source = { ...options, counting };
   if (last !== undefined) await replayWindows(evaluator, last, source, fromMs, kept);
+  await options.losses.lookForShortLog(Math.min(fromMs, kept?.fromMs ?? nowMs) - evaluator.reachMs);
   const positionsOf = (tenant: string): readonly Position[] =>
     groups
       .filter((planned) => !hasLanePerCluster(planned) && isFor(planned.group, tenant))

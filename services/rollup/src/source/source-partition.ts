@@ -118,12 +118,12 @@ export class SourcePartition {
     const longWindows = this.#createLongWindows();
     const waiting = (): Waiting => this.#waiting();
     const loadedAtMs = this.#options.loadedAtMs();
-    const resumed = await resume({ ...this.#options, recorded, loadedAtMs, groups, longWindows, waiting });
+    const resumed = await resume({ ...this.#options, recorded, loadedAtMs, groups, longWindows, losses, waiting });
     const { evaluator, source, reachedMs } = resumed;
     commits.kept = resumed.kept;
     if (resumed.isInUse) this.#clock.heard();
     await losses.lookForRestore(evaluator.senders, reachedMs);
-    const rules = new SourceRules({ source, queue, commits, waiting }, groups, evaluator);
+    const rules = new SourceRules({ source, queue, commits, losses, waiting }, groups, evaluator);
     const emitter = new SourceEmitter(
       {
         destination: { source: claim.partition, topic: settings.topics.partials, partitions },
@@ -215,6 +215,8 @@ export class SourcePartition {
       observer.lost(lost);
       losses.removed(evaluator.senders, batch.records[0]?.timestampMs ?? present.now());
     }
+    const { reachMs } = evaluator;
+    for (const { timestampMs } of batch.records) losses.read(timestampMs, reachMs);
     let isActive = false;
     for (const record of await source.counting(batch.records)) {
       const watermarkMs = isWatermark(record.headers) ? watermarkOf(record.headers) : undefined;

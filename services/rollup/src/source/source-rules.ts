@@ -3,10 +3,12 @@ import { watermarkOf } from '@tandem/records';
 import type { PlannedGroup } from '@tandem/rules/groups';
 import type { SerialQueue } from '@tandem/runtime/time';
 
+import { CLOCK_SKEW_MS } from '../records/read-body.ts';
 import type { Waiting } from '../schedule/lane-clocks.ts';
 import type { Senders } from '../schedule/senders.ts';
 import { SourceEvaluator } from '../schedule/source-evaluator.ts';
 import { replaySamples, type ReplaySource, replayWindows } from './load-samples.ts';
+import type { Losses } from './losses.ts';
 import type { SourceCommits } from './source-commits.ts';
 
 /** A leaf that is over its limit has no room for some series, and only a replay brings those back. */
@@ -19,6 +21,7 @@ interface SourceRulesOptions {
   readonly source: ReplaySource;
   readonly queue: SerialQueue;
   readonly commits: Readonly<Pick<SourceCommits, 'position' | 'kept'>>;
+  readonly losses: Pick<Losses, 'lookForShortLog'>;
   readonly waiting: () => Waiting;
 }
 
@@ -85,7 +88,7 @@ export class SourceRules {
 
   /** Reads the windows up to the present position beside the queue, and inside it only what has come meanwhile. */
   async #replay(groups: readonly PlannedGroup[]): Promise<void> {
-    const { source, queue, commits, waiting } = this.#options;
+    const { source, queue, commits, losses, waiting } = this.#options;
     const { topic, partition, signal } = source.claim;
     const evaluator = new SourceEvaluator(groups, { recorded: new Map() }, waiting);
     const { position } = commits;
@@ -93,6 +96,8 @@ export class SourceRules {
     if (last !== undefined) await replayWindows(evaluator, last, source, watermarkOf(last.headers), commits.kept);
     await queue.run(async () => {
       await replaySamples(evaluator, { from: position, until: commits.position }, source);
+      const fromMs = Math.min(last?.timestampMs ?? source.present.now(), commits.kept?.fromMs ?? Infinity);
+      await losses.lookForShortLog(fromMs - CLOCK_SKEW_MS - evaluator.reachMs);
       signal.throwIfAborted();
       evaluator.takeOver(this.evaluator);
       this.#running = { groups, evaluator };

@@ -26,7 +26,7 @@ export interface Readers {
 }
 
 /** Dedup looks this far back for the history of a series, and so does the audit. */
-const HISTORY_MS = 20 * 60_000;
+export const HISTORY_MS = 20 * 60_000;
 /** The ledger's open minute is in `tallies`, and rollup allows a minute for clocks that differ. */
 const MARGIN_MS = 2 * 60_000;
 /** A topic of rejects or history is kept whatever happens, as long as it takes no more of the log than this. */

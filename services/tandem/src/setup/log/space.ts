@@ -4,6 +4,8 @@ import type { TopicId } from '@tandem/log';
 import type { EmbeddedLog, LogUsage } from '@tandem/log/embedded';
 import { counter, gauge, type Instruments, internalGauge, type Metrics, Note } from '@tandem/runtime/telemetry';
 
+import { HISTORY_MS } from './needs.ts';
+
 export const SPACE_METRICS = {
   size: gauge({ name: 'tandem_log_size_bytes', help: 'Size of the embedded log on its disk.' }),
   limit: gauge({
@@ -21,6 +23,10 @@ export const SPACE_METRICS = {
   outage: gauge({
     name: 'tandem_log_bridgeable_outage_seconds',
     help: 'Time until the embedded log is full if no store takes samples from now on, at the rate of the last five minutes. It is +Inf without samples. Retention can end the wait earlier.',
+  }),
+  history: gauge({
+    name: 'tandem_log_history_room_seconds',
+    help: 'Time of delivered samples for which the embedded log has room, at the rate of the last five minutes. Rules read their windows from them after a restart. It is +Inf without samples.',
   }),
   replayableFrom: gauge({
     name: 'tandem_log_replayable_from_timestamp_seconds',
@@ -48,6 +54,8 @@ export const SPACE_METRICS = {
 const RATE_WINDOW_MS = 5 * 60_000;
 /** Samples come in bursts, once in each scrape interval. */
 const SHORTEST_WINDOW_MS = 15_000;
+/** A log that is short of space frees delivered records until it has about this share of its limit. */
+const KEPT_SHARE = 0.75;
 /** The topics that give way when space is short. */
 const FREEABLE: readonly TopicId[] = [...FORWARDED, 'samples', 'heartbeats', 'partials', 'tallies'];
 
@@ -143,7 +151,9 @@ export class SpaceMeter {
     metrics.size.set(usage.bytes);
     metrics.limit.set(usage.limitBytes);
     metrics.undelivered.set(total(usage.topics, 'undeliveredBytes'));
-    metrics.outage.set(this.#outageSeconds(usage));
+    const perSecond = this.#forwardedPerSecond(usage);
+    metrics.outage.set(this.#outageSeconds(usage, perSecond));
+    metrics.history.set(this.#historySeconds(usage, perSecond));
     metrics.replayableFrom.set((replayableFromMs(usage, this.#prefix) ?? 0) / 1000);
     metrics.damage.set(this.#log.damage().length);
     for (const [one, bytes] of [
@@ -159,15 +169,27 @@ export class SpaceMeter {
     else this.#waitsFor.set({ consumers });
   }
 
-  #outageSeconds(usage: LogUsage): number {
+  #forwardedPerSecond(usage: LogUsage): number {
     const atMs = this.#now();
     const bytes = total(topicsOf(usage, this.#prefix, FORWARDED), 'appendedBytes');
     const start = this.#readings.findLastIndex((reading) => reading.atMs <= atMs - RATE_WINDOW_MS);
     this.#readings = this.#readings.slice(Math.max(0, start));
     if (atMs - (this.#readings.at(-1)?.atMs ?? 0) >= 1000) this.#readings.push({ atMs, bytes });
-    if (usage.isFull) return 0;
     const [first = { atMs, bytes }] = this.#readings;
-    const perSecond = ((bytes - first.bytes) * 1000) / Math.max(SHORTEST_WINDOW_MS, atMs - first.atMs);
+    return ((bytes - first.bytes) * 1000) / Math.max(SHORTEST_WINDOW_MS, atMs - first.atMs);
+  }
+
+  /** The replicas' own samples share the room, but only for as long as dedup looks back. */
+  #historySeconds(usage: LogUsage, perSecond: number): number {
+    if (perSecond <= 0) return Infinity;
+    const appendedTo = (ids: readonly TopicId[]): number => total(topicsOf(usage, this.#prefix, ids), 'appendedBytes');
+    const ofReplicas = (perSecond * appendedTo(['samples'])) / appendedTo(FORWARDED);
+    const roomBytes = Math.max(0, KEPT_SHARE * usage.limitBytes - stateBytes(usage, this.#prefix));
+    return Math.max(roomBytes / (perSecond + ofReplicas), (roomBytes - (ofReplicas * HISTORY_MS) / 1000) / perSecond);
+  }
+
+  #outageSeconds(usage: LogUsage, perSecond: number): number {
+    if (usage.isFull) return 0;
     const heldBytes = stateBytes(usage, this.#prefix) + total(usage.topics, 'undeliveredBytes');
     const roomBytes = Math.max(0, usage.limitBytes - heldBytes);
     return perSecond > 0 ? roomBytes / perSecond : Infinity;

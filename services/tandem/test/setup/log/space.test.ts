@@ -19,14 +19,15 @@ function usageOf(byName: Topics, isFull = false): LogUsage {
   return { bytes, limitBytes: 1_000_000, isFull, freedEarlyBytes: 0, freedNeededBytes: 0, topics };
 }
 
-function meter(): (atSeconds: number, usage: LogUsage) => Promise<number | undefined> {
+function meter(
+  name = 'tandem_log_bridgeable_outage_seconds',
+): (atSeconds: number, usage: LogUsage) => Promise<number | undefined> {
   const metrics = createMetrics({ version: '', processMetrics: false });
   const state = { nowMs: 0, usage: usageOf({}) };
   const space = new SpaceMeter({ usage: () => state.usage, damage: () => [] }, 'tandem.', metrics, () => state.nowMs);
   return async (atSeconds, usage) => {
     Object.assign(state, { nowMs: atSeconds * 1000, usage });
     space.publish();
-    const name = 'tandem_log_bridgeable_outage_seconds';
     return (await metrics.read([name])).get(name)?.[0]?.value;
   };
 }
@@ -50,6 +51,15 @@ test('the rate is that of the last five minutes, and a full log bridges nothing 
   expect(await at(600, appended(930_000))).toBe(10_000);
   expect(await at(900, appended(930_000))).toBe(Infinity);
   expect(await at(901, appended(930_000, true))).toBe(0);
+});
+
+test.each([
+  [0, Infinity],
+  [1000, 250],
+  [100, 5100],
+])('at %d bytes a second from a pair, rules find %d seconds of samples', async (perSecond, seconds) => {
+  const usage = usageOf({ samples: { appendedBytes: 200 * perSecond }, deduped: { appendedBytes: 100 * perSecond } });
+  expect(await meter('tandem_log_history_room_seconds')(100, usage)).toBe(seconds);
 });
 
 test('a full log names the consumers of its largest backlog, unless other things fill it', () => {
