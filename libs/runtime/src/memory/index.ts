@@ -1,0 +1,3 @@
+export { type MemoryAccount, MemoryBudget } from './memory-budget.ts';
+export { grownLabel, OVER_BUDGET_METRICS, type OverBudget, OverBudgetReport } from './over-budget.ts';
+export { processBudget, releaseThreadMemory } from './process-budget.ts';

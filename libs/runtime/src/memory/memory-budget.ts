@@ -1,0 +1,75 @@
+import { MemoryLedger } from './memory-ledger.ts';
+
+/** What has given way returns only below this share of the budget, so that it does not come and go at the edge. */
+const RETURN_SHARE = 0.8;
+
+/** The memory of one holder, such as the windows of a thread. It consists of consumers, which give way one by one. */
+export interface MemoryAccount {
+  /**
+   * States what it holds now.
+   *
+   * @param largestBytes what its largest consumer holds, or 0 if none can give way
+   */
+  hold(bytes: number, largestBytes: number): void;
+  /** Whether the process is over its budget, and no account has a larger consumer than this one. */
+  mustGiveWay(): boolean;
+  close(): void;
+}
+
+interface Holding {
+  bytes: number;
+  largestBytes: number;
+}
+
+/**
+ * One thread's view of the memory that the process has for state that grows with the input. Holders ask it as they grow
+ * and at regular times, so nothing is taken from them in the middle of their work.
+ */
+export class MemoryBudget {
+  readonly limitBytes: number;
+  readonly #ledger: MemoryLedger;
+  readonly #holdings = new Set<Holding>();
+
+  constructor(limitBytes = Infinity, ledger = new MemoryLedger()) {
+    this.limitBytes = limitBytes;
+    this.#ledger = ledger;
+  }
+
+  /** What all threads hold. */
+  get usedBytes(): number {
+    return this.#ledger.totalBytes();
+  }
+
+  /** Whether a consumer that has given way, and would hold this much, may return. */
+  hasRoomFor(bytes: number): boolean {
+    return this.usedBytes + bytes <= this.limitBytes * RETURN_SHARE;
+  }
+
+  open(): MemoryAccount {
+    const holding: Holding = { bytes: 0, largestBytes: 0 };
+    this.#holdings.add(holding);
+    return {
+      hold: (bytes, largestBytes) => {
+        holding.bytes = bytes;
+        holding.largestBytes = largestBytes;
+        this.#publish();
+      },
+      mustGiveWay: () =>
+        holding.largestBytes > 0 && this.usedBytes > this.limitBytes && this.#ledger.isLargest(holding.largestBytes),
+      close: () => {
+        this.#holdings.delete(holding);
+        this.#publish();
+      },
+    };
+  }
+
+  #publish(): void {
+    let bytes = 0;
+    let largestBytes = 0;
+    for (const holding of this.#holdings) {
+      bytes += holding.bytes;
+      largestBytes = Math.max(largestBytes, holding.largestBytes);
+    }
+    this.#ledger.write(bytes, largestBytes);
+  }
+}
