@@ -9,7 +9,7 @@ import { FORWARD_METRICS } from './metrics.ts';
 import { RunningTarget } from './running-target.ts';
 import type { ForwardLog, ForwardSettings, TargetForwarderOptions } from './target-forwarder.ts';
 
-export interface ForwardOptions extends Pick<TargetForwarderOptions, 'groups' | 'book' | 'roomUsedBy'> {
+export interface ForwardOptions extends Pick<TargetForwarderOptions, 'groups' | 'book' | 'roomUsedBy' | 'memory'> {
   readonly log: ForwardLog;
   readonly groupPrefix: string;
   readonly settings: ForwardSettings;

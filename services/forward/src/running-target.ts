@@ -27,7 +27,10 @@ export class RunningTarget {
     this.#client = new RemoteWriteClient({ userAgent: options.userAgent, ...target.client, onFallback });
     // The counters have to exist at 0 for increase() to see the first loss.
     const { unconfirmed, dropped, aggregateRestarts } = options.metrics;
-    if (target.aggregate !== undefined) aggregateRestarts.inc({ target: target.name }, 0);
+    if (target.aggregate !== undefined) {
+      aggregateRestarts.inc({ target: target.name }, 0);
+      dropped.inc({ target: target.name, reason: 'aggregate-over-budget' }, 0);
+    }
     const ofRouting = target.tenancy.routing === undefined ? [] : ROUTING_REASONS;
     unconfirmed.inc({ target: target.name }, 0);
     for (const reason of ['refused', 'unreadable', ...SAMPLE_DROP_REASONS, ...ofRouting])

@@ -6,7 +6,7 @@ import type { Claim, ConsumerGroups, LogRecord, Membership, OutgoingRecord, Reco
 import type { Supervisor } from '@tandem/runtime/lifecycle';
 import { neverBack } from '@tandem/runtime/time';
 
-import type { AggregationSettings } from './aggregates/context.ts';
+import type { AggregatesContext, AggregationSettings } from './aggregates/context.ts';
 import { TargetAggregates } from './aggregates/target-aggregates.ts';
 import type { Target } from './config/target.ts';
 import { isSent, mergedTenants } from './config/tenants.ts';
@@ -55,7 +55,7 @@ export interface ForwardSettings {
   readonly maxDecodedBytes: number;
 }
 
-export interface TargetForwarderOptions extends Omit<Reporting, 'target'> {
+export interface TargetForwarderOptions extends Omit<Reporting, 'target'>, Pick<AggregatesContext, 'memory'> {
   readonly target: Omit<Target, 'client'>;
   /** The ID by which the log knows the target. */
   readonly id: string;

@@ -7,6 +7,7 @@ import type { Arrival, Schedule } from '../forms/schedule.ts';
 import type { Cluster } from './cluster.ts';
 import type { Output } from './output.ts';
 import { RecordReader } from './record-reader.ts';
+import type { Room } from './room.ts';
 import type { Point, Written } from './slot.ts';
 import { Tenant } from './tenant.ts';
 
@@ -24,6 +25,7 @@ export interface InheritedSample extends Point {
 
 export interface AggregationOptions {
   readonly schedule: Schedule;
+  readonly room: Room;
   /** When the log was last restored from a backup, Unix ms. */
   readonly restoredMs?: number | undefined;
   readonly inherited?: readonly InheritedSample[];
@@ -34,15 +36,19 @@ export const MAX_CLOSED_SAMPLES = 100_000;
 
 /**
  * Computes the aggregates of one target. Its results depend only on the records that it reads, on the times at which it
- * is asked to close, and on the schedule. It can therefore be rebuilt by doing the same again.
+ * is asked to close, on the schedule, and on which metrics have room. While that stays the same, it can be rebuilt by
+ * doing the same again.
  */
 export class Aggregation {
   readonly tenants = new Map<string, Tenant>();
+  readonly room: Room;
   readonly #schedule: Schedule;
   readonly #restoredMs: number;
   readonly #inherited: ReadonlyMap<string, Point>;
 
-  constructor({ schedule, restoredMs = -Infinity, inherited = [] }: AggregationOptions) {
+  constructor({ schedule, room, restoredMs = -Infinity, inherited = [] }: AggregationOptions) {
+    this.room = room;
+    room.watch(this.tenants);
     this.#schedule = schedule;
     this.#restoredMs = restoredMs;
     this.#inherited = new Map(inherited.map((sample) => [sample.tenant + seriesKey(sample.labels), sample]));
@@ -63,7 +69,7 @@ export class Aggregation {
     if (version === undefined) return undefined;
     const tenant = this.tenantOf(arrival.tenant);
     if (arrival.cluster !== undefined) tenant.clusters.get(arrival.cluster)?.noteArrival(arrival);
-    return new RecordReader({ tenant, schedule, version, arrival, restoredMs: this.#restoredMs });
+    return new RecordReader({ tenant, room: this.room, schedule, version, arrival, restoredMs: this.#restoredMs });
   }
 
   /** Returns the samples that wait for nothing more at a log time, up to about {@link MAX_CLOSED_SAMPLES}. */
@@ -90,7 +96,7 @@ export class Aggregation {
   }
 
   forget(nowMs: number): void {
-    for (const tenant of this.tenants.values()) tenant.forget(nowMs);
+    for (const tenant of this.tenants.values()) tenant.forget(nowMs, (metric) => this.room.keepingOf(metric));
   }
 
   /** An aggregate goes on where rollup has left it. */

@@ -6,10 +6,13 @@ import type { Family, SampleReader } from '@tandem/remote-write';
 import type { Aggregated } from '../forms/form.ts';
 import type { Arrival, Schedule } from '../forms/schedule.ts';
 import type { Version } from '../forms/version.ts';
-import type { Placed, Tenant } from './tenant.ts';
+import type { Room } from './room.ts';
+import { bytesOfValue } from './sizes.ts';
+import type { Placed, Tenant, Unplaced } from './tenant.ts';
 
 export interface ReaderOptions {
   readonly tenant: Tenant;
+  readonly room: Pick<Room, 'admits'>;
   readonly schedule: Schedule;
   readonly version: Version;
   readonly arrival: Arrival;
@@ -24,13 +27,17 @@ const GAP_SCRAPES = 1.9;
 export class RecordReader implements SampleReader {
   /** The samples that were left out and that no aggregate can have, because their series had a newer one. */
   outOfOrder = 0;
+  /** The same, because there was no memory for their series. */
+  overBudget = 0;
   /** Whether it has met a metric whose metadata is worth looking for. */
   lacksMetadata = false;
   readonly #options: ReaderOptions;
   #placed: Placed | undefined;
   #form: Aggregated | undefined;
   /** The present series, if it needs a place. It gets one at its first sample, since it may have only exemplars. */
-  #unplaced: { readonly high: number; readonly low: number; readonly labels: readonly Label[] } | undefined;
+  #unplaced: Unplaced | undefined;
+  /** Whether the present series has no place, although the target does not get it raw. */
+  #isLeftOut = false;
 
   constructor(options: ReaderOptions) {
     this.#options = options;
@@ -38,6 +45,7 @@ export class RecordReader implements SampleReader {
 
   series(high: number, low: number, readLabels: () => readonly Label[]): number {
     const { tenant, version } = this.#options;
+    this.#isLeftOut = false;
     const known = tenant.find(high, low);
     if (known === undefined && tenant.isPassed(high, low, version)) return -1;
     this.#unplaced =
@@ -76,17 +84,25 @@ export class RecordReader implements SampleReader {
       this.lacksMetadata ||= tenant.types.of(metric.name).declared === undefined;
   }
 
-  #place(high: number, low: number, labels: readonly Label[], timeMs: number): void {
-    const { tenant, version } = this.#options;
+  #place(unplaced: Unplaced, timeMs: number): void {
+    const { tenant, room, schedule, version, arrival } = this.#options;
+    const { high, low, labels } = unplaced;
     const former = tenant.find(high, low);
+    const scope = version.scopeOf(tenant.name, labels);
     this.#unplaced = undefined;
-    this.#turnTo(tenant.place(high, low, labels, version));
+    if (former === undefined && scope !== undefined && !room.admits(tenant, scope.key, labels)) {
+      this.#turnTo(undefined);
+      this.#isLeftOut = schedule.formOf(version, scope, arrival.appendedMs) !== undefined;
+      if (arrival.appendedMs >= (schedule.crowdedOutMs(scope.key) ?? Infinity)) tenant.passOver(high, low, version);
+      return;
+    }
+    this.#turnTo(tenant.place(unplaced, scope, version));
     if (former !== undefined && former.series !== this.#placed?.series) this.#leave(former, timeMs);
   }
 
   #read(timeMs: number, value: Value | undefined): void {
-    if (this.#unplaced !== undefined)
-      this.#place(this.#unplaced.high, this.#unplaced.low, this.#unplaced.labels, timeMs);
+    if (this.#unplaced !== undefined) this.#place(this.#unplaced, timeMs);
+    if (this.#isLeftOut && value !== undefined) this.overBudget++;
     if (this.#placed === undefined) return;
     const { series, metric } = this.#placed;
     const form = this.#form;
@@ -110,6 +126,7 @@ export class RecordReader implements SampleReader {
       series.state = 'ended';
       series.dueMs = Infinity;
     } else {
+      if (series.value === undefined) metric.bytes += bytesOfValue(value);
       series.isFirst = form !== undefined && series.value === undefined;
       series.value = value;
       series.valueMs = timeMs;

@@ -2,7 +2,8 @@ import { entryOf } from '@tandem/runtime/maps';
 
 import { type Form, isRaw, type Misfit } from '../forms/form.ts';
 import type { Declaration } from '../forms/known-types.ts';
-import { NOTICE_MS, type Schedule } from '../forms/schedule.ts';
+import type { Schedule } from '../forms/schedule.ts';
+import { metricNameOf } from '../forms/version.ts';
 import type { Aggregation } from './aggregation.ts';
 import type { Metric } from './metric.ts';
 
@@ -43,11 +44,12 @@ export class Reviewer {
       const declarations = new Map<string, Declaration>();
       for (const metric of tenant.metrics.values()) {
         const { key, name, entryType, judge } = metric;
+        if (this.#aggregation.room.isCrowdedOut(key)) continue;
         const { declared, hasPartner } = entryOf(declarations, name, () => tenant.types.of(name));
         const standing = this.#formOf(metric);
         const hasTwin = (): boolean => tenant.hasTwin(metric);
         const form = judge.review({ declared, hasPartner, name, entryType, minIntervalMs, standing, nowMs, hasTwin });
-        const mustWait = isRaw(form) && wallMs + NOTICE_MS < this.#schedule.settledMs(key);
+        const mustWait = isRaw(form) && !this.#schedule.mayGoRaw(key, wallMs);
         if (form !== undefined && !mustWait) changes.set(key, form);
       }
     }
@@ -56,6 +58,7 @@ export class Reviewer {
 
   /** Yields the metrics that an entry matches and that are sent raw for a reason. */
   *misfits(nowMs: number): Generator<readonly [name: string, Misfit], void, void> {
+    for (const key of this.#aggregation.room.shown) yield [metricNameOf(key)[3], 'memory'];
     const versionMs = this.#schedule.versions.at(-1)?.fromMs;
     for (const { metrics } of this.#aggregation.tenants.values()) {
       for (const metric of metrics.values()) {
@@ -66,7 +69,9 @@ export class Reviewer {
     }
   }
 
+  /** A lack of memory says nothing about a metric, which is judged like a new one afterwards. */
   #formOf({ key }: Metric): Form | undefined {
+    if (this.#schedule.crowdedOutMs(key) !== undefined) return undefined;
     return this.#schedule.forms.get(key)?.changes.at(-1)?.form;
   }
 }

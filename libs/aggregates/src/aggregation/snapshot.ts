@@ -12,6 +12,7 @@ import { LateGrowth } from './late-growth.ts';
 import type { Metric } from './metric.ts';
 import type { Output } from './output.ts';
 import { Series } from './series.ts';
+import { bytesOfContents, SERIES_PER_PART } from './sizes.ts';
 import type { Stretch } from './slot.ts';
 import type { Tenant } from './tenant.ts';
 
@@ -19,8 +20,6 @@ type StoredMetric = AggregatorState['metrics'][number];
 type StoredOutput = StoredMetric['outputs'][number];
 type StoredStretch = StoredOutput['waiting'][number];
 
-/** A part is encoded in one go, so it has about this many series. */
-const SERIES_PER_PART = 5000;
 const STATES = ['raw', 'taken', 'ended', 'moved'] as const;
 const HINTS: readonly ResetHint[] = ['unknown', 'reset', 'not-reset', 'gauge'];
 
@@ -157,6 +156,7 @@ function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): vo
       values,
     };
   });
+  metric.bytes += bytesOfContents(output);
 }
 
 function lateGrowthOf({ lateSeries, waiting }: StoredOutput): LateGrowth | undefined {

@@ -1,15 +1,23 @@
-import type { Label } from '@tandem/prometheus/series';
+import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 import { filterLabels, FingerprintMap, labelValue, seriesKey } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { entryOf } from '@tandem/runtime/maps';
 
 import { KnownTypes } from '../forms/known-types.ts';
+import { LOOKBACK_MS } from '../forms/schedule.ts';
 import { metricNameOf, type Scope, type Version } from '../forms/version.ts';
 import { Cluster } from './cluster.ts';
 import { Job } from './job.ts';
 import { Metric } from './metric.ts';
 import { Output } from './output.ts';
 import { Series } from './series.ts';
+import { bytesOfContents, bytesOfEmptyOutput, bytesOfMember, METRIC_BYTES } from './sizes.ts';
+
+export interface Unplaced {
+  readonly high: number;
+  readonly low: number;
+  readonly labels: readonly Label[];
+}
 
 /** A raw series, with where a version of the entries has put it. */
 export interface Placed {
@@ -18,6 +26,12 @@ export interface Placed {
   readonly metric: Metric;
 }
 
+/**
+ * Which series of a metric are worth their memory: `all` that may come back, the `recent` ones, or of those only the
+ * ones that an aggregate has `taken`.
+ */
+export type Keeping = 'all' | 'recent' | 'taken';
+
 const NONE = -1;
 /** A counter can resume after a gap this long, which is about as long as Prometheus has a series in memory. */
 const GAP_MS = 2 * 3_600_000;
@@ -25,6 +39,8 @@ const GAP_MS = 2 * 3_600_000;
 const GONE_MS = 24 * 3_600_000;
 /** The series that no entry takes are looked at again after this time, so that those which have ended are forgotten. */
 const PASSED_MS = 3_600_000;
+/** No more of them are remembered than this, in 20 bytes each. */
+const MAX_PASSED = 4_000_000;
 
 /** The series of one tenant that the entries match, and their aggregates. */
 export class Tenant {
@@ -36,7 +52,7 @@ export class Tenant {
   readonly #begin: (output: Output, key: string) => void;
   #ids = new FingerprintMap();
   #placed: Placed[] = [];
-  #passed = { versionMs: NaN, sinceMs: 0, ids: new FingerprintMap(), matchedKeys: new Set<string>() };
+  #passed = { versionMs: NaN, sinceMs: 0, ids: new FingerprintMap(), matched: new FingerprintMap() };
 
   constructor(name: string, begin: (output: Output, key: string) => void) {
     this.name = name;
@@ -55,14 +71,27 @@ export class Tenant {
 
   /** Whether a raw series has the labels of one of a metric's aggregates. */
   hasTwin({ outputs }: Metric): boolean {
-    const { matchedKeys } = this.#passed;
-    return matchedKeys.size > 0 && [...outputs.keys()].some((key) => matchedKeys.has(key));
+    const { matched } = this.#passed;
+    const isMatched = ({ labels }: Output): boolean => {
+      const { high, low } = fingerprintOf(labels);
+      return matched.get(high | 0, low | 0) !== undefined;
+    };
+    return matched.size > 0 && [...outputs.values()].some(isMatched);
+  }
+
+  /** Saves matching a series again, until {@link lookAgain}. */
+  passOver(high: number, low: number, { fromMs }: Version): void {
+    if (this.#passed.versionMs !== fromMs) this.#passAnew(fromMs, this.#passed.sinceMs);
+    if (this.#passed.ids.size < MAX_PASSED) this.#passed.ids.set(high, low, 0);
+  }
+
+  lookAgain(): void {
+    this.#passed.ids = new FingerprintMap();
   }
 
   /** Finds the place of a series under a version. If that is another aggregate than before, the series is a new object. */
-  place(high: number, low: number, labels: readonly Label[], version: Version): Placed | undefined {
+  place({ high, low, labels }: Unplaced, scope: Scope | undefined, version: Version): Placed | undefined {
     const before = this.find(high, low);
-    const scope = version.scopeOf(this.name, labels);
     if (scope === undefined) {
       if (before !== undefined) this.#ids.set(high, low, NONE);
       this.#pass(high, low, labels, version);
@@ -73,7 +102,7 @@ export class Tenant {
     output.operator = scope.entry.gauges;
     output.droppedLabel ||= scope.entry.without.find((name) => labels.some((label) => label.name === name)) ?? '';
     const series = before?.output === output ? before.series : (before?.series.successor() ?? new Series(high, low));
-    if (series !== before?.series) output.members.push(series);
+    if (series !== before?.series) metric.bytes += bytesOfMember(output.members.push(series) - 1);
     series.versionMs = version.fromMs;
     return this.add({ series, output, metric });
   }
@@ -101,25 +130,32 @@ export class Tenant {
     const key = seriesKey(labels);
     return entryOf(metric.outputs, key, () => {
       const output = new Output(labels, metric.nextClose);
+      metric.bytes += bytesOfEmptyOutput(key);
       this.#begin(output, key);
       return output;
     });
   }
 
   /** Drops the series that will not come back, and the aggregates, metrics and clusters that this leaves empty. */
-  forget(nowMs: number): void {
-    const isGone = ({ timeMs }: Series, { newestMs }: Cluster): boolean =>
-      timeMs < Math.max(newestMs - GAP_MS, nowMs - GONE_MS);
+  forget(nowMs: number, keepingOf: (metric: Metric) => Keeping): void {
     const gone = new Set<Series>();
     for (const metric of this.metrics.values()) {
+      const keeping = keepingOf(metric);
+      const keptFromMs = Math.max(
+        metric.cluster.newestMs - (keeping === 'all' ? GAP_MS : LOOKBACK_MS),
+        nowMs - GONE_MS,
+      );
+      const isKept = ({ state }: Series): boolean => (keeping === 'taken' ? state === 'taken' : state !== 'moved');
+      metric.bytes = METRIC_BYTES;
       for (const [key, output] of metric.outputs) {
         output.members = output.members.filter((series) => {
-          const isInUse = series.state !== 'moved' && !isGone(series, metric.cluster);
+          const isInUse = isKept(series) && series.timeMs >= keptFromMs;
           const stays = isInUse || output.slots.some(({ values }) => values?.has(series) === true);
           if (!stays) gone.add(series);
           return stays;
         });
         if (output.members.length + output.slots.length === 0 && output.timeMs < nowMs) metric.outputs.delete(key);
+        else metric.bytes += bytesOfEmptyOutput(key) + bytesOfContents(output);
       }
       if (metric.outputs.size === 0) this.metrics.delete(metric.key);
     }
@@ -156,13 +192,14 @@ export class Tenant {
   }
 
   #pass(high: number, low: number, labels: readonly Label[], version: Version): void {
-    if (this.#passed.versionMs !== version.fromMs) this.#passAnew(version.fromMs, this.#passed.sinceMs);
-    this.#passed.ids.set(high, low, 0);
+    this.passOver(high, low, version);
     this.types.noteName(labelValue(labels, METRIC_NAME));
-    if (version.matches(labels)) this.#passed.matchedKeys.add(seriesKey(labels));
+    if (this.#passed.matched.size >= MAX_PASSED || !version.matches(labels)) return;
+    const twin = fingerprintOf(labels);
+    this.#passed.matched.set(twin.high | 0, twin.low | 0, 0);
   }
 
   #passAnew(versionMs: number, sinceMs: number): void {
-    this.#passed = { versionMs, sinceMs, ids: new FingerprintMap(), matchedKeys: new Set() };
+    this.#passed = { versionMs, sinceMs, ids: new FingerprintMap(), matched: new FingerprintMap() };
   }
 }

@@ -44,6 +44,10 @@ export const MISFITS = {
     problem: 'one of its series has the labels that an aggregate would have',
     remedy: 'Drop other labels, or give that series one of them.',
   },
+  memory: {
+    problem: 'its series do not fit the memory budget',
+    remedy: 'Remove the label that grew, or give Tandem more memory. It is aggregated again once it fits.',
+  },
 } as const;
 
 export type Misfit = keyof typeof MISFITS;

@@ -105,6 +105,17 @@ export class Schedule {
     return { kind, isCertain: false, scrapeMs: UNKNOWN_SCRAPE_MS, intervalMs: period.intervalMs };
   }
 
+  /** Returns from when a metric is raw for lack of memory, if that is the last that was announced of it. */
+  crowdedOutMs(key: string): number | undefined {
+    const last = this.forms.get(key)?.changes.at(-1);
+    return isRaw(last?.form) && last.form.misfit === 'memory' ? last.fromMs : undefined;
+  }
+
+  /** Whether a metric may be announced as raw at a time. */
+  mayGoRaw(key: string, wallMs: number): boolean {
+    return wallMs + NOTICE_MS >= this.settledMs(key);
+  }
+
   /** Returns when the last change that concerns a metric applies, or has applied. */
   lastChangeMs(key: string): number {
     return Math.max(this.versions.at(-1)?.fromMs ?? 0, this.forms.get(key)?.changes.at(-1)?.fromMs ?? 0);

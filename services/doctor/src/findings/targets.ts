@@ -121,6 +121,13 @@ const DROPS: ReadonlyMap<string, readonly [string, string]> = new Map([
     ],
   ],
   [
+    'aggregate-over-budget',
+    [
+      'their aggregates had no memory for new series, and their metric was not yet sent raw',
+      'This ends by itself once the metric is raw. Remove the label that grew, or give Tandem more memory.',
+    ],
+  ],
+  [
     'invalid-tenant',
     [
       'their label names no valid tenant',

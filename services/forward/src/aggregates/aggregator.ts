@@ -1,6 +1,7 @@
-import { Aggregation, MAX_CLOSED_SAMPLES, Reviewer } from '@tandem/aggregates/aggregation';
+import { Aggregation, MAX_CLOSED_SAMPLES, Reviewer, Room } from '@tandem/aggregates/aggregation';
 import { type Form, isRaw, metricNameOf, type Misfit, MISFITS } from '@tandem/aggregates/forms';
 import type { Claim } from '@tandem/log';
+import { grownLabel, MemoryBudget } from '@tandem/runtime/memory';
 import { inTurn, sleep } from '@tandem/runtime/time';
 
 import { Announcer } from './announcer.ts';
@@ -15,6 +16,8 @@ const STEP_MS = 500;
 const ROLLUP_LOOK_MS = 2000;
 /** The next aggregator reads the log of at most this time again. */
 export const SNAPSHOT_MS = 120_000;
+/** Memory is given back only at a snapshot, so they follow closer while a metric goes raw for lack of it. */
+const LEAVING_SNAPSHOT_MS = 30_000;
 /** A clock that goes back by less is waited for. */
 const CLOCK_STEP_MS = 60_000;
 /** Each review logs no more of the metrics that go raw. */
@@ -58,10 +61,25 @@ export class Aggregator {
 
   /** Runs until forwarding stops, or the target has no aggregates any more. Rejects if a read or commit fails. */
   async run(): Promise<void> {
-    const { now } = this.#context;
-    const { schedule } = this.#stored;
     if (!(await this.#waitForRollup())) return;
-    const { aggregation, step, loss } = await recover(this.#context, schedule, this.#journal, this.#claim.signal);
+    const { budget = new MemoryBudget(), report } = this.#context.memory ?? {};
+    const room = new Room(
+      this.#stored.schedule,
+      budget,
+      (metric, examples) =>
+        report?.show({ ...metric, kind: 'aggregate', label: grownLabel(examples) }) ?? (() => undefined),
+    );
+    try {
+      await this.#runIn(room);
+    } finally {
+      room.close();
+    }
+  }
+
+  async #runIn(room: Room): Promise<void> {
+    const { now } = this.#context;
+    const options = { schedule: this.#stored.schedule, room };
+    const { aggregation, step, loss } = await recover(this.#context, options, this.#journal, this.#claim.signal);
     let state = await this.#begin(aggregation, step, loss);
     while (!this.#stopping.aborted && !this.#hasEnded(state)) {
       if (now() < state.step.timeMs - CLOCK_STEP_MS) state = await this.#goBack(state);
@@ -96,8 +114,8 @@ export class Aggregator {
   }
 
   /** All its intervals lie in the future, so it cannot go on with them. */
-  async #goBack({ step }: State): Promise<State> {
-    const aggregation = new Aggregation({ schedule: this.#stored.schedule });
+  async #goBack({ step, aggregation: { room } }: State): Promise<State> {
+    const aggregation = new Aggregation({ schedule: this.#stored.schedule, room });
     await this.#announcer.repeatForPresent();
     return this.#begin(aggregation, { ...step, timeMs: this.#context.now() }, 'the clock has gone back');
   }
@@ -118,11 +136,17 @@ export class Aggregator {
     const wallMs = now();
     const step = await nextStep(this.#context, state.step, wallMs, this.#claim.signal);
     await this.#read(state, step);
+    state.step = step;
+    const { room } = state.aggregation;
+    const hasRoomChanged = room.review(step.timeMs);
+    await this.#announceCrowded(room);
+    // The next aggregator could not repeat that change, so it has to begin after it.
+    if (hasRoomChanged) await this.#snapshot(state);
     const closed = state.aggregation.close(step.timeMs);
     await this.#journal.writeStep(step, closed);
-    state.step = step;
     if (hasEntries) await this.#announce(state.reviewer.review(step.timeMs, now()));
-    if (step.timeMs - state.snapshotMs >= SNAPSHOT_MS) await this.#snapshot(state);
+    if (step.timeMs - state.snapshotMs >= (room.hasLeaving ? LEAVING_SNAPSHOT_MS : SNAPSHOT_MS))
+      await this.#snapshot(state);
     return step.timeMs < wallMs || closed.reduce((sum, { points }) => sum + points.length, 0) >= MAX_CLOSED_SAMPLES;
   }
 
@@ -130,17 +154,28 @@ export class Aggregator {
     const { target, settings, metrics, logger } = this.#context;
     const reader = new StepReader(this.#context, [last, step], this.#claim.signal);
     let outOfOrder = 0;
+    let overBudget = 0;
     try {
-      for await (const records of reader.upTo(step))
-        for (const record of records)
-          outOfOrder += await inTurn(() => feed(aggregation, record, settings.maxDecodedBytes));
+      for await (const records of reader.upTo(step)) {
+        for (const record of records) {
+          const leftOut = await inTurn(() => feed(aggregation, record, settings.maxDecodedBytes));
+          outOfOrder += leftOut.outOfOrder;
+          overBudget += leftOut.overBudget;
+        }
+        if (overBudget > 0) await this.#announceCrowded(aggregation.room);
+      }
     } finally {
       await reader.close();
     }
     if (outOfOrder > 0) metrics.dropped.inc({ target: target.name, reason: 'aggregate-out-of-order' }, outOfOrder);
+    if (overBudget > 0) metrics.dropped.inc({ target: target.name, reason: 'aggregate-over-budget' }, overBudget);
     if (reader.lostOffsets === 0) return;
     metrics.lostToRetention.inc({ target: target.name }, reader.lostOffsets);
     logger.error({ target: target.name }, 'retention has removed samples before they were aggregated');
+  }
+
+  #announceCrowded(room: Room): Promise<void> {
+    return this.#announce(new Map(room.unannounced(this.#context.now()).map((key) => [key, { misfit: 'memory' }])));
   }
 
   async #announce(forms: ReadonlyMap<string, Form>): Promise<void> {

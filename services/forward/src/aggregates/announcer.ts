@@ -57,7 +57,7 @@ export class Announcer {
     const { schedule } = this.#stored;
     const announcedMs = (schedule.versions.at(-1)?.fromMs ?? 0) - NOTICE_MS;
     if (this.#configuredAtMs < announcedMs && Math.abs(now() - this.#claimedAtMs) < ROLLOUT_MS) return false;
-    const isUnsettled = (key: string): boolean => now() + NOTICE_MS < schedule.settledMs(key);
+    const isUnsettled = (key: string): boolean => !schedule.mayGoRaw(key, now());
     if ([...schedule.forms.keys()].some(isUnsettled)) return false;
     await this.#write([versionRecord(schedule, id, this.#settings)]);
     logger.info({ target: target.name, entries: this.#settings.entries.length }, 'aggregate entries applied');

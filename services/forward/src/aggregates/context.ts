@@ -1,6 +1,7 @@
 import type { AggregateSettings } from '@tandem/aggregates/forms';
 import type { ConsumerGroups, ProgressReader, RecordReader } from '@tandem/log';
 import type { Supervisor } from '@tandem/runtime/lifecycle';
+import type { MemoryBudget, OverBudgetReport } from '@tandem/runtime/memory';
 
 import type { Target } from '../config/target.ts';
 import type { Reporting } from '../metrics.ts';
@@ -22,6 +23,8 @@ export interface AggregatesContext extends AggregationSettings, Omit<Reporting, 
   readonly groups?: Pick<ConsumerGroups, 'join'> | undefined;
   readonly groupPrefix: string;
   readonly settings: { readonly topics: { readonly rollups?: string | undefined }; readonly maxDecodedBytes: number };
+  /** Without it, they take what memory they need. */
+  readonly memory?: { readonly budget: MemoryBudget; readonly report: Pick<OverBudgetReport, 'show'> } | undefined;
   readonly supervisor: Supervisor;
   readonly stopping: AbortSignal;
 }

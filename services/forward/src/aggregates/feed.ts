@@ -5,17 +5,21 @@ import { inflate, readSamples, throwIfNoMemory, toV1 } from '@tandem/remote-writ
 
 import { arrivalOf } from './raw-filter.ts';
 
+/** The samples that the target gets neither raw nor in an aggregate. */
+type LeftOut = Readonly<Record<'outOfOrder' | 'overBudget', number>>;
+
+const NONE: LeftOut = { outOfOrder: 0, overBudget: 0 };
+
 /**
  * Hands a record of `deduped` to an aggregation. One that cannot be read is passed over, because forward rejects it.
  *
- * @returns the samples that came too late for any aggregate
  * @throws {NoMemoryError} so that the record is read again
  */
-export function feed(aggregation: Aggregation, record: LogRecord, maxDecodedBytes: number): number {
+export function feed(aggregation: Aggregation, record: LogRecord, maxDecodedBytes: number): LeftOut {
   const decoded = isBody(record.headers) ? decodeDedupedHeaders(record.headers) : undefined;
-  if (decoded?.ok !== true || record.value === null) return 0;
+  if (decoded?.ok !== true || record.value === null) return NONE;
   const reader = aggregation.readerOf(arrivalOf(decoded.headers, record.timestampMs));
-  if (reader === undefined) return 0;
+  if (reader === undefined) return NONE;
   const protocol = decoded.headers.protocol === '1.0' ? 'v1' : 'v2';
   const inflated = inflate(record.value, maxDecodedBytes, (data) => {
     const read = readSamples(protocol, data, reader);
@@ -26,5 +30,5 @@ export function feed(aggregation: Aggregation, record: LogRecord, maxDecodedByte
   });
   const read = inflated.ok ? inflated.value : inflated;
   if (!read.ok) throwIfNoMemory(read.problem);
-  return reader.outOfOrder;
+  return reader;
 }

@@ -26,10 +26,14 @@ export interface StoredSteps {
   readonly checksum: number;
 }
 
+/** Decodes a part of a snapshot, unless it is damaged or has more than so many bytes. */
+type StoredPart = (maxBytes: number) => AggregatorState | undefined;
+
 /** The last whole snapshot, and what has been done since. */
 export interface Stored {
   readonly start: Step;
-  readonly parts: readonly AggregatorState[];
+  /** They are decoded one at a time, because all together may not fit into memory. */
+  readonly parts: readonly StoredPart[];
   readonly since: readonly StoredSteps[];
 }
 
@@ -104,9 +108,7 @@ export class Journal {
     if (closed.length === 0) return;
     const records: OutgoingRecord[] = [];
     for (const [cluster, own] of groupBy(closed, (each) => each.cluster)) {
-      const series = own.flatMap(seriesOf);
-      for (let from = 0; from < series.length; from += SAMPLES_PER_RECORD)
-        records.push(...(await inTurn(() => this.#bodiesOf(cluster, series.slice(from, from + SAMPLES_PER_RECORD)))));
+      for (const series of inRecords(own)) records.push(...(await inTurn(() => this.#bodiesOf(cluster, series))));
     }
     records.push(this.#own(aggregatorStepsRecord.encode({ steps: this.#steps, checksum: checksumOf(closed) })));
     this.#progress = progressOf(step);
@@ -166,6 +168,14 @@ export class Journal {
   }
 }
 
+/** Yields the samples of one record at a time, so that those of a step are not all copied at once. */
+function* inRecords(closed: readonly Closed[]): Generator<readonly SeriesInput[], void, void> {
+  const waiting: SeriesInput[] = [];
+  for (const each of closed)
+    for (const series of seriesOf(each)) if (waiting.push(series) === SAMPLES_PER_RECORD) yield waiting.splice(0);
+  if (waiting.length > 0) yield waiting;
+}
+
 /** Each sample is a series of its own, as Prometheus sends them, so that floats and histograms stay in order. */
 function seriesOf({ labels, points }: Closed): SeriesInput[] {
   return points.map(({ timeMs: timestampMs, value }) =>
@@ -179,7 +189,7 @@ function seriesOf({ labels, points }: Closed): SeriesInput[] {
 class Pieces {
   #next = 0;
   #bytes: Uint8Array[] = [];
-  #parts: AggregatorState[] = [];
+  #parts: StoredPart[] = [];
 
   /** Returns the snapshot that a record completes. */
   add(record: Parameters<typeof aggregatorSnapshotRecord.decode>[0]): Omit<Stored, 'since'> | undefined {
@@ -191,12 +201,15 @@ class Pieces {
     }
     const { timeMs, offsets, isLast, endsPart, bytes } = read.value;
     this.#bytes.push(bytes);
-    if (endsPart) {
-      const block = decompressSnappy(Buffer.concat(this.#bytes.splice(0)), Infinity);
-      const part = block.ok ? aggregatorStateRecord.decode({ value: block.data, headers: record.headers }) : block;
-      if (part.ok) this.#parts.push(part.value);
-      else this.#next = NaN;
-    }
+    if (endsPart) this.#parts.push(partOf(Buffer.concat(this.#bytes.splice(0)), record.headers));
     return isLast ? { start: { timeMs, offsets }, parts: this.#parts } : undefined;
   }
+}
+
+function partOf(compressed: Uint8Array, headers: EncodedRecord['headers']): StoredPart {
+  return (maxBytes) => {
+    const block = decompressSnappy(compressed, maxBytes);
+    const part = block.ok ? aggregatorStateRecord.decode({ value: block.data, headers }) : block;
+    return part.ok ? part.value : undefined;
+  };
 }

@@ -11,6 +11,9 @@ export type Reduce = (protocol: Protocol, data: Uint8Array) => Withdrawn | Failu
 const NONE = -1;
 /** The series are looked at again after this time, so that those which have ended are forgotten. */
 const CACHED_MS = 3_600_000;
+/** A tenant's series and metrics beyond these numbers are matched anew at every sample. */
+const MAX_CACHED_SERIES = 4_000_000;
+const MAX_CACHED_METRICS = 100_000;
 
 /** The metrics that one version of the entries gives to the series of one tenant. */
 class Scopes {
@@ -28,7 +31,9 @@ class Scopes {
   of(high: number, low: number, labels: () => readonly Label[]): MetricScope | undefined {
     let id = this.#ids.get(high, low);
     if (id === undefined) {
-      id = this.#idOf(this.#version.scopeOf(this.#tenant, labels()));
+      const scope = this.#version.scopeOf(this.#tenant, labels());
+      if (this.#ids.size >= MAX_CACHED_SERIES || this.#scopes.length >= MAX_CACHED_METRICS) return scope;
+      id = this.#idOf(scope);
       this.#ids.set(high, low, id);
     }
     return id === NONE ? undefined : this.#scopes[id];

@@ -1,7 +1,6 @@
 // Rebuilds an aggregator's state from its last snapshot, by taking the same steps again.
 import { targetGroup } from '@tandem/admin/log/target-registry';
 import { Aggregation, type AggregationOptions, restoreInto } from '@tandem/aggregates/aggregation';
-import type { Schedule } from '@tandem/aggregates/forms';
 import { readLastRestore } from '@tandem/log';
 import { inTurn } from '@tandem/runtime/time';
 
@@ -18,10 +17,14 @@ export interface Recovered {
   readonly loss?: string | undefined;
 }
 
+/** A part of a snapshot takes at least this many times its size while it is restored. */
+const RESTORED_GROWTH = 5;
+const TOO_LARGE = 'their state does not fit the memory budget';
+
 /** @throws {LogError} */
 export async function recover(
   context: AggregatesContext,
-  schedule: Schedule,
+  { schedule, room }: Pick<AggregationOptions, 'schedule' | 'room'>,
   journal: Journal,
   signal: AbortSignal,
 ): Promise<Recovered> {
@@ -31,6 +34,7 @@ export async function recover(
   const isInheriting = period !== undefined && (stored?.start.timeMs ?? now()) < schedule.inheritedUntilMs;
   const options: AggregationOptions = {
     schedule,
+    room,
     restoredMs: await readLastRestore(log, topics.layout, signal),
     inherited: isInheriting ? await readInherited(context, period, signal) : [],
   };
@@ -84,8 +88,14 @@ async function repeat(
   if (ends.some((end, partition) => end < offsetIn(last, partition)))
     return anew(await whereForwardIs(context), 'the samples that they had counted are gone from the log');
   const aggregation = new Aggregation(options);
-  for (const part of parts) await inTurn(() => restoreInto(aggregation, part));
   const step = { timeMs: last.timeMs, offsets: ends.map((_, partition) => offsetIn(last, partition)) };
+  const maxPartBytes = (context.memory?.budget.limitBytes ?? Infinity) / RESTORED_GROWTH;
+  for (const decode of parts) {
+    const part = await inTurn(() => decode(maxPartBytes));
+    if (part === undefined) return anew(step, 'their state is damaged, or too large to read');
+    restoreInto(aggregation, part);
+    if (options.room.isFarOver()) return anew(step, TOO_LARGE);
+  }
   const reader = new StepReader(context, [start, step], signal);
   try {
     for (const { steps, checksum } of since) {
@@ -95,7 +105,11 @@ async function repeat(
           for (const record of records) await inTurn(() => feed(aggregation, record, context.settings.maxDecodedBytes));
         sum += checksumOf(aggregation.close(each.timeMs));
       }
-      if (!Object.is(sum, checksum)) return anew(step, 'the log no longer has the samples that they had counted');
+      if (!Object.is(sum, checksum))
+        return anew(
+          step,
+          options.room.hasLeaving ? TOO_LARGE : 'the log no longer has the samples that they had counted',
+        );
     }
   } finally {
     await reader.close();

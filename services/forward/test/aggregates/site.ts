@@ -3,6 +3,7 @@ import { afterEach, beforeEach, jest } from '@jest/globals';
 import { type LogRecord, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { quietSupervisor } from '@tandem/runtime/lifecycle';
+import { MemoryBudget, type OverBudget } from '@tandem/runtime/memory';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { forwardSection } from '../../src/config/index.ts';
@@ -57,6 +58,9 @@ export class Site {
   isStoreDown = false;
   /** The time that an aggregator of the next instance needs to join its group. */
   aggregatorJoinMs = 0;
+  /** That of the next instance. */
+  budget = new MemoryBudget();
+  readonly overBudget = new Set<OverBudget>();
   clusterLabel = 'cluster';
   readonly #metrics = createMetrics({ version: 'test', processMetrics: false }).instruments(FORWARD_METRICS);
   readonly #instances: Instance[] = [];
@@ -140,6 +144,10 @@ export class Site {
     return (await this.#metrics.lostToRetention.get()).values[0]?.value;
   }
 
+  async dropped(reason: string): Promise<number | undefined> {
+    return (await this.#metrics.dropped.get()).values.find(({ labels }) => labels.reason === reason)?.value;
+  }
+
   /** Returns why metrics are sent raw, by their names, as `doctor` learns it. */
   async misfits(): Promise<Record<string, unknown>> {
     for (const { forwarder } of this.#instances) forwarder.collect();
@@ -175,6 +183,10 @@ export class Site {
         await sleep(this.aggregatorJoinMs);
       return log.join(request);
     };
+    const show = (metric: OverBudget): (() => void) => {
+      this.overBudget.add(metric);
+      return () => void this.overBudget.delete(metric);
+    };
     const topics = { deduped: 'deduped', aggregates: 'aggregates', forms: 'aggregate-forms', layout: 'layout' };
     const forwarder = new TargetForwarder({
       target,
@@ -182,6 +194,7 @@ export class Site {
       log,
       groups: { join },
       sender: { send },
+      memory: { budget: this.budget, report: { show } },
       supervisor: quietSupervisor(),
       groupPrefix: '',
       settings: {

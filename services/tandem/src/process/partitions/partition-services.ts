@@ -6,6 +6,7 @@ import type { ConsumerGroups, RepartitionedLog } from '@tandem/log';
 import { Auditor } from '@tandem/pairs';
 import { changedKeys } from '@tandem/runtime/config';
 import { type Component, onStop } from '@tandem/runtime/lifecycle';
+import { OverBudgetReport, processBudget } from '@tandem/runtime/memory';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
@@ -48,6 +49,7 @@ export function forwardParts(options: PartitionOptions, withRollups?: boolean): 
     book,
     groupPrefix: prefix,
     roomUsedBy: embedded && ((group) => backlogShare(embedded.usage(), prefix, group)),
+    memory: { budget: processBudget(), report: new OverBudgetReport(metrics, logger) },
     settings: forwardSettings(config, withRollups),
     logger: logger.child({ component: 'forward' }),
     metrics,

@@ -1,0 +1,55 @@
+import type { Label } from '@tandem/prometheus/series';
+import { entryOf } from '@tandem/runtime/maps';
+
+import { metricNameOf } from '../forms/version.ts';
+
+/** Shows a metric, of which it gets some series, until the returned function is called. */
+export type ShowOverBudget = (
+  metric: Record<'name' | 'tenant' | 'cluster', string>,
+  examples: readonly (readonly Label[])[],
+) => () => void;
+
+/** Among this many neighbours, a label that grows has more values than a histogram has buckets. */
+const EXAMPLES = 500;
+/** No more metrics are named at a time. */
+const MAX_SHOWN = 20;
+/** It stands for the metrics that are not watched, because their tenant has too many. */
+const NEW_METRICS = '(new metrics)';
+
+/** Names the metrics that have given way, each with the label that grew. */
+export class CrowdedReport {
+  readonly #show: ShowOverBudget;
+  /** The newest series of the metrics that are yet to be shown, by their keys. */
+  readonly #examples = new Map<string, (readonly Label[])[]>();
+  readonly #hiders = new Map<string, () => void>();
+
+  constructor(show: ShowOverBudget) {
+    this.#show = show;
+  }
+
+  has(key: string): boolean {
+    return this.#hiders.has(key);
+  }
+
+  /** Notes a series of a metric that has no room. */
+  note(key: string, labels: readonly Label[]): void {
+    const isFull = this.#hiders.size + this.#examples.size >= MAX_SHOWN;
+    if (this.has(key) || (isFull && !this.#examples.has(key))) return;
+    const examples = entryOf(this.#examples, key, () => []);
+    if (examples.push(labels) > EXAMPLES) examples.shift();
+  }
+
+  /** Shows the metrics that have been noted, and hides those that have room again. */
+  update(isCrowded: (key: string) => boolean): void {
+    for (const [key, examples] of this.#examples) {
+      const [tenant, cluster, , name] = metricNameOf(key);
+      this.#hiders.set(key, this.#show({ name: name || NEW_METRICS, tenant, cluster }, examples));
+    }
+    this.#examples.clear();
+    for (const [key, hide] of this.#hiders) {
+      if (isCrowded(key)) continue;
+      hide();
+      this.#hiders.delete(key);
+    }
+  }
+}
