@@ -58,6 +58,7 @@ interface ParkedLane extends LaneRun {
   /** The last failure, or the beginning of this run. */
   failedAtMs: number;
   catchingUp: CatchingUp;
+  heldUp?: HeldUp;
 }
 
 type Lane = MainLane | ParkedLane;
@@ -71,6 +72,7 @@ export class Lanes {
   readonly #options: LanesOptions;
   /** It is ahead of the log by the commits that are under way, whose outputs wait in `#outputs`. */
   readonly #note: LaneNote;
+  readonly #paced: Set<string>;
   readonly #outputs: OutgoingRecord[] = [];
   readonly #commit: () => Promise<void>;
   readonly #failed = new AbortController();
@@ -87,7 +89,9 @@ export class Lanes {
   constructor(options: LanesOptions) {
     const { claim, stopping } = options.whole;
     this.#options = options;
-    this.#note = decodeLanes(claim, options.routing);
+    const note = decodeLanes(claim, options.routing);
+    this.#paced = new Set(note.paced);
+    this.#note = { ...note, paced: this.#paced };
     this.#stopping = AbortSignal.any([claim.signal, stopping, this.#failed.signal]);
     this.#commit = coalesced(async () => {
       const { position, progress } = encodeLanes(this.#note);
@@ -152,6 +156,7 @@ export class Lanes {
           continue;
         }
         note.parked.set(tenant, note.main);
+        if (parksFor === 'backlog') this.#paced.add(tenant);
         this.#track(this.#runParked(tenant, untilMs, parksFor));
       }
     }
@@ -206,6 +211,7 @@ export class Lanes {
     if (lane.tenant !== undefined) {
       lane.failedAtMs = nowMs;
       if (blame !== 'data' && waitMs >= PATIENCE_MS && this.#turns.areWanted) lane.stop.abort();
+      if (blame === 'tenant' || blame === 'slow-tenant') this.#unpace(lane, waitMs);
       return;
     }
     if (blame === 'data' || blame === 'target' || tenant === undefined) return;
@@ -215,8 +221,16 @@ export class Lanes {
     lane.stop.abort();
   }
 
+  /** Once the target holds a tenant that had only a backlog, nobody waits for it. Its next run has a pace of its own. */
+  #unpace(lane: ParkedLane, waitMs: number): void {
+    lane.heldUp = heldUpAfter(lane.heldUp, this.#options.now(), waitMs);
+    if (lane.heldUp.forMs < PATIENCE_MS || !this.#paced.delete(lane.tenant)) return;
+    lane.stop.abort();
+    this.#track(this.#commit());
+  }
+
   #onFlood(lane: Lane, tenant: string): void {
-    if (lane.tenant !== undefined || this.#turns.areAllTaken) return;
+    if (lane.tenant !== undefined || this.#turns.areAllTaken || lane.stop.signal.aborted) return;
     lane.waits.set(tenant, { untilMs: 0, parksFor: 'backlog' });
     lane.stop.abort();
   }
@@ -234,11 +248,12 @@ export class Lanes {
       if (stopping.aborted && now() < notBeforeMs) return;
       await gate.pass(round);
     };
+    const holdsOthers = tenant === undefined || this.#paced.has(tenant);
     await forward({
       claim: { topic: claim.topic, partition: claim.partition, signal: claim.signal, commit, ...place },
       selection: {
         ...selection,
-        pace: tenant === undefined ? selection.pace : selection.pace?.ofTenant(tenant),
+        pace: holdsOthers ? selection.pace : selection.pace?.ofTenant(tenant),
         filter: (record) => this.#takes(lane, record) && selection.filter?.(record) !== false,
       },
       reader:
@@ -246,7 +261,7 @@ export class Lanes {
           ? { read: (request) => this.#readMain(request), bounds: (...at) => reader.bounds(...at) }
           : reader,
       lane: {
-        isMain: tenant === undefined,
+        holdsOthers,
         floods: (owner) => this.#onFlood(lane, owner),
         waits: (...wait) => this.#onWait(lane, ...wait),
       },
@@ -303,6 +318,7 @@ export class Lanes {
     const { parked, ahead } = this.#note;
     stop.abort();
     parked.delete(tenant);
+    this.#paced.delete(tenant);
     ahead.set(tenant, Math.max(position, ahead.get(tenant) ?? 0));
     this.#skippedUpTo.delete(tenant);
     this.#meeting.end();

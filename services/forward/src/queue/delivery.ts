@@ -24,7 +24,8 @@ export interface DeliveryOptions {
   readonly aside: SetAside;
   readonly observer: PartitionObserver;
   readonly lane?: {
-    readonly isMain: boolean;
+    /** Whether other tenants wait for this lane, so that it matters who is to blame. */
+    readonly holdsOthers: boolean;
     readonly waits: (tenant: string | undefined, attempt: FailedAttempt, waitMs: number, blame: Blame) => void;
     readonly floods: (tenant: string) => void;
   };
@@ -188,7 +189,7 @@ export class Delivery {
   async #blameFor(reason: FailedAttempt['reason'], isDue: boolean): Promise<Blame> {
     const { lane, limits, aside } = this.#options;
     if (TENANT_REASONS.has(reason)) return 'tenant';
-    if (!isDue || reason === 'network' || lane?.isMain !== true) return 'target';
+    if (!isDue || reason === 'network' || lane?.holdsOthers !== true) return 'target';
     const takes = async (
       tenant: string | undefined,
       bodies: readonly Body[],

@@ -35,7 +35,7 @@ export class GroupPositions {
     return { topic, partition, position, progress, signal, commit };
   }
 
-  /** Returns the positions of a tenant, or else those of the main lanes. */
+  /** Returns the positions of a tenant, or else the oldest of all tenants that the target does not hold. */
   async read(tenant?: string): Promise<PacedPosition[]> {
     const topics = this.#topics.map(async (topic) => {
       const length = await this.#log.partitions(topic);
@@ -60,8 +60,9 @@ export class GroupPositions {
 
   #offsetIn(place: Place, tenant: string | undefined): number {
     if (!this.#hasLanes) return place.position;
-    const { main, parked, ahead, isUnnamed } = decodeLanes(place, this.#routing);
-    if (tenant === undefined) return main.position;
+    const { main, parked, ahead, paced = [], isUnnamed } = decodeLanes(place, this.#routing);
+    if (tenant === undefined)
+      return Math.min(main.position, ...Array.from(paced, (each) => (parked.get(each) ?? place).position));
     return Math.max(
       (parked.get(tenant) ?? (isUnnamed?.(tenant) === true ? place : main)).position,
       ahead.get(tenant) ?? 0,

@@ -15,6 +15,8 @@ export interface LaneNote {
   readonly parked: Map<string, Place>;
   /** Tenants that have rejoined ahead of the main lane. Their records before the offset are delivered. */
   readonly ahead: Map<string, number>;
+  /** The parked tenants that merely have a backlog. They stay within `max_lead` of all others. */
+  readonly paced?: ReadonlySet<string>;
   /** Matches the parked tenants whose names did not fit, and a few others. They resume at the committed position. */
   readonly isUnnamed?: (tenant: string) => boolean;
   /** A hash of the `tenant_from` settings that were in force, if the target has any. */
@@ -31,7 +33,7 @@ const WITH_ROUTING = 4;
 const FILTER_BYTES = 1500;
 const natural = z.int().min(0);
 const progressOrNull = z.string().nullable();
-/** Offsets are relative to the committed position. */
+/** Offsets are relative to the committed position. A tenant that is ahead by 0 is paced, which older readers ignore. */
 const stored = z.tuple([
   z.literal([NAMED, WITH_UNNAMED, WITH_ROUTING]),
   z.tuple([natural, progressOrNull]),
@@ -58,10 +60,12 @@ export function decodeLanes({ position, progress }: Place, routing?: string): La
     const { byte, mask } = bitOf(tenant);
     return ((filter[byte] ?? 0) & mask) !== 0;
   };
+  const paced = new Set(ahead.flatMap(([tenant, offset]) => (offset === 0 ? tenant : [])));
   return {
     main: placeOf(...main),
     parked: new Map(parked.map(([tenant, ...place]) => [tenant, placeOf(...place)])),
-    ahead: new Map(ahead.map(([tenant, offset]) => [tenant, position + offset])),
+    ahead: new Map(ahead.flatMap(([tenant, offset]) => (offset === 0 ? [] : [[tenant, position + offset]]))),
+    ...(paced.size > 0 && { paced }),
     routing,
     ...(unnamed === '' ? {} : { isUnnamed }),
   };
@@ -71,7 +75,7 @@ export function decodeLanes({ position, progress }: Place, routing?: string): La
  * Returns what to commit: the lowest lane's position, and a note if one lane does not say it all. It holds first the
  * parked tenants, then those that are ahead, and then progress. What does not fit is only repeated after a crash.
  */
-export function encodeLanes({ main, parked, ahead, routing }: LaneNote): Place {
+export function encodeLanes({ main, parked, ahead, paced, routing }: LaneNote): Place {
   const marks = [...ahead].filter(([tenant, offset]) => offset > (parked.get(tenant) ?? main).position);
   if (parked.size === 0 && marks.length === 0) return main;
   const lanes = [...parked].sort(([, a], [, b]) => b.position - a.position);
@@ -90,7 +94,8 @@ export function encodeLanes({ main, parked, ahead, routing }: LaneNote): Place {
   const named = new Map(lanes.filter((lane) => fits(rowOf(lane))));
   for (const { byte, mask } of lanes.flatMap(([tenant]) => (named.has(tenant) ? [] : bitOf(tenant))))
     filter[byte] = (filter[byte] ?? 0) | mask;
-  const markRows = marks.map(([tenant, offset]) => [tenant, offset - position]).filter(fits);
+  const pacedRows = Array.from(paced ?? [], (tenant) => [tenant, 0]);
+  const markRows = [...pacedRows, ...marks.map(([tenant, offset]) => [tenant, offset - position])].filter(fits);
   const progressOf = ({ progress }: Place): string | null =>
     progress !== undefined && fits(progress) ? progress : null;
   const note = [

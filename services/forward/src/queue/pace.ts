@@ -12,7 +12,7 @@ export interface PaceOptions {
   readonly log: HeadReader;
   /**
    * Returns the positions of all partitions that have to stay together, whoever forwards them. They are those of the
-   * given tenant, or else of the tenants that are not parked.
+   * given tenant, or else of the tenants that the target does not hold.
    */
   readonly positions: (tenant?: string) => Promise<readonly PacedPosition[]>;
   /** Returns the oldest record that has yet to be written, if its writer is behind. */

@@ -122,10 +122,17 @@ export class RoundSender {
     const ageMs = first === undefined ? 0 : Math.max(wallNow() - first.record.timestampMs, now() - first.readAtMs);
     const isBehind = ageMs >= LATE_MS && this.#backlog.fills(this.#capacity);
     this.#shards.adapt({ isBehind, hadRetries }, durationMs, busyMs);
-    // A store that needs `max_lead` judges a sample's age by the tenant's newest, so nothing may overtake.
-    const tenant = isBehind && this.#options.target.maxLeadMs === 0 ? this.#tenantOf(first?.record) : undefined;
-    const own = tenant === undefined ? [] : this.#backlog.records.filter((each) => this.#tenantOf(each) === tenant);
-    if (tenant !== undefined && own.length >= FLOOD_SHARE * this.#backlog.length) this.#options.lane?.floods(tenant);
+    const tenant = isBehind ? this.#tenantOf(first?.record) : undefined;
+    if (tenant !== undefined && this.#floods(tenant)) this.#options.lane?.floods(tenant);
+  }
+
+  #floods(tenant: string): boolean {
+    const { target, limits } = this.#options;
+    const { records, length } = this.#backlog;
+    const own = records.filter((each) => this.#tenantOf(each) === tenant).length;
+    // A lane reads the partition a second time, which the only tenant of an ordinary target should not pay for.
+    const hasNeighbours = own < length || limits.accepted.some((each) => each.tenant !== tenant);
+    return own >= FLOOD_SHARE * length && (hasNeighbours || target.maxLeadMs === 0);
   }
 
   async #take(round: Round): Promise<{ readonly pieces: Piece[]; readonly metadata: Piece[] }> {

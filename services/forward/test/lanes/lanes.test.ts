@@ -176,20 +176,18 @@ describe('a tenant that the target refuses', () => {
   });
 });
 
-it.each([
-  ['0s', 0],
-  ['10m', 2],
-])('lets others pass the backlog of a tenant only if the order is free (max_lead: %s)', async (max_lead, waiting) => {
+it.each(['0s', '10m'])('lets others pass the backlog of a tenant (max_lead: %s)', async (max_lead) => {
   const rig = new TenantRig({ max_lead, queue_config: { max_samples_per_send: 2, max_shards: 1 } });
   rig.store.delayMs = () => 200;
   void rig.start();
+  await rig.flow(['b'], 500);
   await rig.flow(
     Array.from({ length: 50 }, () => 'a'),
     1,
     1,
   );
   await rig.flow(['b'], 3000, 3000);
-  expect(rig.missing('b')).toHaveLength(waiting);
+  expect(rig.missing('b')).toEqual([]);
   await rig.flow(['a', 'b'], 20_000, 5000);
   expect([rig.missing(), rig.repeats, rig.progress]).toEqual([[], [], undefined]);
 });

@@ -323,3 +323,27 @@ it.each([1, 2])('lets others pass a parked tenant, and keeps that together too, 
   expect(scene.spreadMs()).toBeLessThanOrEqual(LEAD);
   await expectTogether(scene.fail('nothing'), /parked/);
 });
+
+/** A tenant has nearly all records of a partition, and the same tenant and another have a few elsewhere. */
+async function flooded(instances: number): Promise<Scene> {
+  const scene = new Scene();
+  for (let i = 0; i < instances; i++) await scene.start({ ...SMALL_ROUNDS, tenant_header: 'X-Scope-OrgID' });
+  const flood = Array.from({ length: 9 }, (_, index) => ({ ...LARGE, name: `large${index}-` }));
+  const neighbour = { partition: 0, name: 'neighbour', tenant: 'other' };
+  scene.write(40, ...flood, neighbour, { topic: 'rollups', partition: 2, name: 'rollup' });
+  await pass(500);
+  expect(scene.count('neighbour')).toBeGreaterThan(scene.count('large0-') / LARGE.series + 5);
+  return scene;
+}
+
+it.each([1, 2])('lets others pass a tenant that floods by max_lead and no more, with %i instances', async (count) => {
+  await expectTogether(await flooded(count));
+});
+
+it('lets nobody wait for a tenant that floods once the target throttles it', async () => {
+  const scene = await flooded(1);
+  scene.store.answer = ({ tenant }) => (tenant === 't' ? THROTTLED : undefined);
+  await pass(20_000);
+  expect(scene.count('neighbour')).toBe(40);
+  await expectTogether(scene.fail('nothing'), /large|rollup/);
+});
