@@ -82,28 +82,31 @@ test('a hole in a job that dedup fills, one pod after the other, changes no answ
   expect(worstError(site, 170, 310, (store, timeMs) => store.rate('hits_total', 60_000, timeMs))).toBeLessThan(0.01);
 });
 
-// A queue that resumes over 30 s later gets a late series, at whose start a range lacks up to a scrape of its pods.
-test.each([
-  [443, 20, 0.01],
-  [70, 150, 0.5 / 4],
-])(
-  'after an outage of %d s, queues that resume %d s apart give the same answers within %d',
-  async (outage, apart, share) => {
-    const site = await siteWith();
-    for (let pod = 0; pod < 4; pod++) site.sender.add((second) => ({ ...HITS(second), queue: 3 }));
-    await site.runTo(157);
-    site.sender.cut.add(0).add(1);
-    await site.runTo(157 + outage);
-    site.sender.cut.delete(0);
-    await site.runTo(site.second + apart);
-    site.sender.cut.clear();
-    await site.runTo(site.second + 140);
-    const to = site.second - 20;
-    expect(worstError(site, 160, to, (store, timeMs) => store.rate('hits_total', 60_000, timeMs))).toBeLessThan(share);
-    expect(worstError(site, 20, to, (store, timeMs) => store.sum('queue', timeMs))).toBe(0);
-    expect(site.formsOf('hits_total')).toEqual(['raw', 'aggregated']);
-  },
-);
+/** Returns the worst error of a rate after an outage from which two queues resume some seconds apart. */
+async function errorAfterOutage(outage: number, apart: number): Promise<number> {
+  const site = await siteWith();
+  for (let pod = 0; pod < 4; pod++) site.sender.add((second) => ({ ...HITS(second), queue: 3 }));
+  await site.runTo(157);
+  site.sender.cut.add(0).add(1);
+  await site.runTo(157 + outage);
+  site.sender.cut.delete(0);
+  await site.runTo(site.second + apart);
+  site.sender.cut.clear();
+  await site.runTo(site.second + 140);
+  const to = site.second - 20;
+  expect(worstError(site, 20, to, (store, timeMs) => store.sum('queue', timeMs))).toBe(0);
+  expect(site.formsOf('hits_total')).toEqual(['raw', 'aggregated']);
+  return worstError(site, 160, to, (store, timeMs) => store.rate('hits_total', 60_000, timeMs));
+}
+
+test('after an outage, queues that resume 20 s apart give the same answers', async () => {
+  expect(await errorAfterOutage(443, 20)).toBeLessThan(0.01);
+});
+
+// The promise is 1 %. Such a queue gets a late series, at whose start a range lacks up to a scrape of its pods.
+test('known failure: a rate is 9 % off if a queue resumes 150 s after the other', async () => {
+  expect(await errorAfterOutage(70, 150)).toBeCloseTo(0.091, 2);
+});
 
 test('a total has the growth of a gap, in which it is as absent as its series', async () => {
   const site = await siteWith();
