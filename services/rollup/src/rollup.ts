@@ -2,8 +2,10 @@ import type { Claim, ConsumerGroups, Membership, RecordAppender, RecordReader } 
 import { LagTracker } from '@tandem/log/lag';
 import { labelValue } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
+import { RulesMemory } from '@tandem/rules/budget';
 import type { PlannedGroup } from '@tandem/rules/groups';
 import { Supervisor } from '@tandem/runtime/lifecycle';
+import { MemoryBudget, OverBudgetReport } from '@tandem/runtime/memory';
 import type { Instruments, Logger, Metrics } from '@tandem/runtime/telemetry';
 
 import { readCommonPositions } from './checkpoint/read.ts';
@@ -39,6 +41,8 @@ export interface RollupOptions {
   readonly layout: () => SeriesLayout;
   readonly logger: Logger;
   readonly metrics: Pick<Metrics, 'instruments' | 'beforeRead' | 'beforeRender'>;
+  /** Without one, memory has no limit. */
+  readonly budget?: MemoryBudget | undefined;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
   /** Resolves to whether senders can deliver samples. While they cannot, time stands still for rules. */
@@ -82,6 +86,7 @@ export function createRollup(options: RollupOptions): RollupService {
   const parts = createSharedParts(options);
   const status = new RuleStatus(options.rules);
   const supervisor = new Supervisor(options);
+  const memory = new RulesMemory(options.budget ?? new MemoryBudget(), new OverBudgetReport(options.metrics, logger));
   const join = ({ group, topic, run }: Stage): Promise<Membership> =>
     log.join({
       group,
@@ -108,12 +113,15 @@ export function createRollup(options: RollupOptions): RollupService {
     report: () => status.report(),
     async start() {
       startTasks(options, parts.index, supervisor, stopping.signal);
-      for (const stage of createStages({ ...options, supervisor }, parts, rebuilding, status))
+      const task = { name: 'memory of rules', problem: 'cannot check the memory of rules', signal: stopping.signal };
+      void supervisor.repeat(task, { intervalMs: checkIntervalOf(options.settings) }, () => memory.check());
+      for (const stage of createStages({ ...options, supervisor, memory }, parts, rebuilding, status))
         memberships.push(await join(stage));
     },
     async stop() {
       stopping.abort();
       await Promise.all(memberships.splice(0).map((membership) => membership.leave()));
+      memory.close();
     },
     readiness() {
       // Once caught up, the service stays ready even while it takes over more partitions.
@@ -195,7 +203,8 @@ function createStages(
     isReceiving,
     storeFill,
     supervisor,
-  }: RollupOptions & Pick<PastOptions, 'supervisor'>,
+    memory,
+  }: RollupOptions & Pick<PastOptions, 'supervisor'> & { readonly memory: RulesMemory },
   parts: SharedParts,
   rebuilding: Set<Claim>,
   status: RuleStatus,
@@ -230,7 +239,7 @@ function createStages(
     const label = { partition: String(claim.partition) };
     lags.set(lag, label);
     try {
-      const common = { log, claim, settings, rules, parts, isReceiving, peers, metronome, loadedAtMs, present };
+      const common = { log, claim, settings, rules, parts, isReceiving, peers, metronome, loadedAtMs, present, memory };
       await runAmong(status.sources, new SourcePartition({ ...common, observer, lag, onRebuilt }));
     } finally {
       onRebuilt();
@@ -249,6 +258,7 @@ function createStages(
       loadedAtMs,
       storeFill,
       supervisor,
+      memory,
       logger: telemetry.logger,
     };
     return runAmong(status.merges, new MergePartition({ ...common, observer: observeMerge(telemetry) }));

@@ -11,6 +11,7 @@ import { lastTick, type PlannedGroup } from '@tandem/rules/groups';
 import { levelAt, slowestOf } from '@tandem/rules/lanes';
 import { planGroups } from '@tandem/rules/planning';
 import { entryOf } from '@tandem/runtime/maps';
+import type { MemoryBudget } from '@tandem/runtime/memory';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
 
@@ -72,6 +73,7 @@ export class Pipeline {
   /** All instances share this registry. */
   readonly metrics = createMetrics({ version: 'test', processMetrics: false });
   nowMs = START_MS;
+  budget: MemoryBudget | undefined;
   external = NOTHING_EXTERNAL;
   /** The number of idle partition checks so far. */
   idleChecks = 0;
@@ -130,6 +132,7 @@ export class Pipeline {
       layout: () => ({ version: 0, spread: [] }),
       logger: NO_LOGGER,
       metrics: this.metrics,
+      budget: this.budget,
       now: () => this.nowMs,
       isReceiving: async () => !(await log.isSealed(TOPICS.samples)),
       storeFill: () => Promise.resolve(this.storeFill),

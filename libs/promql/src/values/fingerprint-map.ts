@@ -75,6 +75,13 @@ export class FingerprintMap {
     return end < this.#end;
   }
 
+  /** Gives back memory if most entries have been removed. That changes the places of the others. */
+  compact(): void {
+    if (this.#capacity === FIRST_CAPACITY || this.#size * 8 > this.#capacity) return;
+    this.#capacity = 2 ** Math.ceil(Math.log2(Math.max(FIRST_CAPACITY, this.#size * 2)));
+    this.#rebuild();
+  }
+
   /** Returns the fingerprint's slot, or the empty slot where it belongs. */
   #slotOf(high: number, low: number): number {
     const mask = this.#slots.length - 1;

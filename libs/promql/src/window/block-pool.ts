@@ -64,6 +64,25 @@ export class BlockPool {
   #free = NO_BLOCK;
   #allocated = 0;
   #capacity = 0;
+  #used = 0;
+
+  get usedBytes(): number {
+    return this.#used * BYTES;
+  }
+
+  /** Whether a new pool would need far less memory for the blocks in use. */
+  get isSparse(): boolean {
+    return this.#capacity > SLAB_BLOCKS && this.#used * 4 < this.#capacity;
+  }
+
+  /** Allocates a copy of another pool's block, without a next one. */
+  copy(from: BlockPool, original: number): number {
+    const block = this.#nextFreeBlock();
+    const at = indexOf(original) * BYTES;
+    this.#slabOf(block).bytes.set(from.#slabOf(original).bytes.subarray(at, at + BYTES), indexOf(block) * BYTES);
+    this.link(block, NO_BLOCK);
+    return block;
+  }
 
   /** Allocates a block that holds one sample. */
   allocate(timeMs: number, kind: number, value: number): number {
@@ -79,6 +98,7 @@ export class BlockPool {
   }
 
   #nextFreeBlock(): number {
+    this.#used++;
     const free = this.#free;
     if (free !== NO_BLOCK) {
       this.#free = this.next(free);
@@ -103,6 +123,7 @@ export class BlockPool {
   free(block: number): void {
     this.link(block, this.#free);
     this.#free = block;
+    this.#used--;
   }
 
   /** Returns the next block of the same series. */

@@ -3,6 +3,9 @@ import type { FloatHistogram } from '@tandem/prometheus/histogram';
 import { BLOCK_SAMPLES, BlockPool, FLOATS, HISTOGRAMS, NO_BLOCK, STALE_MARKERS } from './block-pool.ts';
 import { copiedInto, type TimeRange, type WindowSamples } from './samples.ts';
 
+/** A native histogram with some twenty buckets takes about this much. */
+const HISTOGRAM_BYTES = 600;
+
 /** What an evaluation reads. */
 export type SampleSource = Pick<SampleStore, 'newestMs' | 'read'>;
 
@@ -11,12 +14,43 @@ export type SampleSource = Pick<SampleStore, 'newestMs' | 'read'>;
  * 13 for non-integer values. Only native histograms are stored as objects.
  */
 export class SampleStore {
-  readonly #pool = new BlockPool();
-  readonly #histograms = new Map<number, FloatHistogram>();
+  #pool = new BlockPool();
+  #histograms = new Map<number, FloatHistogram>();
   /** The first block, last block and newest timestamp of each series. */
-  #first = new Int32Array(4);
+  #first = new Int32Array(4).fill(NO_BLOCK);
   #last = new Int32Array(4);
   #newest = new Float64Array(4);
+
+  get heapBytes(): number {
+    return this.#histograms.size * HISTOGRAM_BYTES;
+  }
+
+  get offHeapBytes(): number {
+    return this.#pool.usedBytes;
+  }
+
+  /** Gives back the memory of free blocks, if they are the great majority. */
+  compact(): void {
+    if (!this.#pool.isSparse) return;
+    const pool = this.#pool;
+    const histograms = this.#histograms;
+    this.#pool = new BlockPool();
+    this.#histograms = new Map();
+    for (let series = 0; series < this.#first.length; series++) {
+      let last = NO_BLOCK;
+      for (let old = this.#first[series] ?? NO_BLOCK; old !== NO_BLOCK; old = pool.next(old)) {
+        const block = this.#pool.copy(pool, old);
+        if (last === NO_BLOCK) this.#first[series] = block;
+        else this.#pool.link(last, block);
+        last = block;
+        for (let index = 0; histograms.size > 0 && index < BLOCK_SAMPLES; index++) {
+          const histogram = histograms.get(old * BLOCK_SAMPLES + index);
+          if (histogram !== undefined) this.#histograms.set(block * BLOCK_SAMPLES + index, histogram);
+        }
+      }
+      this.#last[series] = last;
+    }
+  }
 
   /** Creates an empty series. */
   open(series: number): void {
@@ -149,7 +183,7 @@ export class SampleStore {
 
   #grow(series: number): void {
     const size = Math.max(series + 1, this.#first.length * 2);
-    this.#first = copiedInto(new Int32Array(size), this.#first);
+    this.#first = copiedInto(new Int32Array(size).fill(NO_BLOCK), this.#first);
     this.#last = copiedInto(new Int32Array(size), this.#last);
     this.#newest = copiedInto(new Float64Array(size), this.#newest);
   }

@@ -31,7 +31,7 @@ export class ClusterShares {
   }
 
   /** Returns the inputs of each cluster that is active or has series that a rule reads, in the order of their names. */
-  inputsFor({ leaves = [], historyLeaves = [], outlastsInput }: PlannedRule): ReadonlyMap<string, Inputs> {
+  inputsFor({ leaves = [], historyLeaves = [], outlastsInput }: PlannedRule): Map<string, Inputs> {
     this.#history.clear();
     const shares = [
       ...leaves.map((leaf) => this.#ofStream(leaf)),

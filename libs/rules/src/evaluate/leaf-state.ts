@@ -1,5 +1,5 @@
-import { Int32List, type Label, sharedLabel } from '@tandem/prometheus/series';
-import { filterLabels, labelValue, matchesAll, seriesKey, type Value, WITHOUT_METADATA } from '@tandem/promql';
+import type { Label } from '@tandem/prometheus/series';
+import { filterLabels, labelValue, matchesAll, type Value, WITHOUT_METADATA } from '@tandem/promql';
 import {
   Aggregator,
   ALL_VALUES,
@@ -16,6 +16,7 @@ import { keyOfWindow } from '../parts/spans.ts';
 import { CLUSTER } from '../plan/per-cluster.ts';
 import type { Leaf } from '../plan/program.ts';
 import { overLimitPartial } from '../plan/tenant-leaves.ts';
+import { LeafMembers } from './leaf-members.ts';
 
 /** Returns the time (Unix ms) at which a cluster's series are evaluated, or `undefined` to leave them out. */
 export type ClusterTimes = (cluster: string) => number | undefined;
@@ -30,51 +31,41 @@ interface Storage {
   readonly sealedMs: number;
 }
 
-/** The series of one cluster, and their groups. */
-class Members {
-  /** Parallel lists of series ids and their group indexes. */
-  readonly series = new Int32List();
-  readonly groupOf = new Int32List();
-  readonly groups: (readonly Label[])[] = [];
-  readonly #groupByKey: Map<string, number> | undefined;
-
-  constructor({ aggregation }: Leaf) {
-    this.#groupByKey = aggregation && new Map();
-  }
-
-  add(series: number, labels: readonly Label[]): void {
-    const key = this.#groupByKey === undefined ? '' : seriesKey(labels);
-    // Unlike a list that has grown, the mapped one has no spare room.
-    const group = this.#groupByKey?.get(key) ?? this.groups.push(labels.map(sharedLabel)) - 1;
-    this.#groupByKey?.set(key, group);
-    this.series.push(series);
-    this.groupOf.push(group);
-  }
-
-  labelsAt(index: number): readonly Label[] {
-    return this.groups[this.groupOf.at(index)] ?? [];
-  }
-}
-
 /** The series that a leaf selects in one source partition. */
 export class LeafState {
   readonly leaf: Leaf;
   /** Identifies the leaf's window, if that is long. */
   readonly longWindowKey: string | undefined;
-  readonly #aggregator: PartialBuilder;
-  readonly #byCluster = new Map<string, Members>();
+  #aggregator: PartialBuilder;
+  readonly #byCluster = new Map<string, LeafMembers>();
   readonly #tenant: string;
   /** The number of its open series. */
   #size = 0;
   /** The clusters with a series for which it had no room. Their results are incomplete from then on. */
   readonly #overLimit = new Set<string>();
 
-  constructor(leaf: Leaf, tenant = '') {
+  readonly #onBytes: (change: number) => void;
+
+  /** @param onBytes learns of each change in the memory of its members */
+  constructor(leaf: Leaf, tenant: string, onBytes: (change: number) => void) {
+    this.#onBytes = onBytes;
     this.#tenant = tenant;
     this.leaf = leaf;
     this.longWindowKey = leaf.long && keyOfWindow(leaf.long);
-    const { operator = 'sum' } = leaf.aggregation ?? {};
-    this.#aggregator = operator === ALL_VALUES ? new ValueLists() : new Aggregator(operator);
+    this.#aggregator = builderOf(leaf);
+  }
+
+  get byCluster(): ReadonlyMap<string, LeafMembers> {
+    return this.#byCluster;
+  }
+
+  get bytes(): number {
+    return [...this.#byCluster.values()].reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  /** Returns the cluster under which a series would {@link join}. */
+  clusterOf(labels: readonly Label[], pair: string): string {
+    return this.leaf.perCluster === undefined ? pair : labelValue(this.#groupLabels(labels), CLUSTER);
   }
 
   selects(labels: readonly Label[]): boolean {
@@ -91,7 +82,7 @@ export class LeafState {
   /** Returns whether a series that it selects may {@link join}. If not, the series' cluster fails. */
   admits(labels: readonly Label[], pair: string): boolean {
     if (this.#size < (this.leaf.maxSeries ?? Infinity)) return true;
-    this.#overLimit.add(this.leaf.perCluster === undefined ? pair : labelValue(this.#groupLabels(labels), CLUSTER));
+    this.#overLimit.add(this.clusterOf(labels, pair));
     return false;
   }
 
@@ -104,9 +95,12 @@ export class LeafState {
   join(series: number, labels: readonly Label[], pair: string): void {
     const own = this.#groupLabels(labels);
     const cluster = this.leaf.perCluster === undefined ? pair : labelValue(own, CLUSTER);
-    const members = this.#byCluster.get(cluster) ?? new Members(this.leaf);
+    const members = this.#byCluster.get(cluster) ?? new LeafMembers(this.leaf);
     this.#byCluster.set(cluster, members);
+    const { bytes } = members;
     members.add(series, own);
+    members.offerExample(labels);
+    this.#onBytes(members.bytes - bytes);
     this.#size++;
   }
 
@@ -126,14 +120,25 @@ export class LeafState {
     const partials: GroupPartial[] = [];
     for (const [cluster, members] of this.#byCluster) {
       const timeMs = timeOf(cluster);
-      if (timeMs !== undefined && !this.#overLimit.has(cluster)) this.#evaluate(members, timeMs, storage, partials);
+      if (timeMs === undefined || this.#overLimit.has(cluster)) continue;
+      const { bytes } = members;
+      const { length } = partials;
+      this.#evaluate(members, timeMs, storage, partials);
+      members.earlierResults = members.results;
+      members.results = partials.length - length;
+      this.#onBytes(members.bytes - bytes);
     }
     for (const cluster of this.#overLimit)
       if (timeOf(cluster) !== undefined) partials.push(overLimitPartial(this.leaf, cluster));
     return partials;
   }
 
-  #evaluate(members: Members, timeMs: number, { store, window, past, sealedMs }: Storage, into: GroupPartial[]): void {
+  #evaluate(
+    members: LeafMembers,
+    timeMs: number,
+    { store, window, past, sealedMs }: Storage,
+    into: GroupPartial[],
+  ): void {
     const { program, aggregation, long } = this.leaf;
     const toMs = timeMs - program.offsetMs;
     const range = { fromMs: toMs - program.rangeMs, toMs };
@@ -175,29 +180,41 @@ export class LeafState {
   regroup(senderOf: (series: number) => string): void {
     if (this.leaf.perCluster !== undefined) return;
     const before = [...this.#byCluster.values()];
+    const { bytes } = this;
     this.#byCluster.clear();
     for (const old of before) {
       for (let index = 0; index < old.series.length; index++) {
         const series = old.series.at(index);
-        const members = entryOf(this.#byCluster, senderOf(series), () => new Members(this.leaf));
+        const members = entryOf(this.#byCluster, senderOf(series), () => new LeafMembers(this.leaf));
         members.add(series, old.labelsAt(index));
       }
     }
+    this.#onBytes(this.bytes - bytes);
   }
 
   /** Removes closed series and any groups that become empty. */
   sweep(isClosed: (series: number) => boolean): void {
+    const { bytes } = this;
     for (const [cluster, members] of this.#byCluster) {
       const open: number[] = [];
       for (let index = 0; index < members.series.length; index++)
         if (!isClosed(members.series.at(index))) open.push(index);
       if (open.length === members.series.length) continue;
-      const remaining = new Members(this.leaf);
+      const remaining = new LeafMembers(this.leaf, members);
       for (const index of open) remaining.add(members.series.at(index), members.labelsAt(index));
+      remaining.results = Math.min(remaining.results, remaining.groups.length);
+      // A builder keeps room for the most groups that it has had.
+      this.#aggregator = builderOf(this.leaf);
       if (open.length === 0) this.#byCluster.delete(cluster);
       else this.#byCluster.set(cluster, remaining);
     }
+    this.#onBytes(this.bytes - bytes);
   }
+}
+
+function builderOf({ aggregation }: Leaf): PartialBuilder {
+  const { operator = 'sum' } = aggregation ?? {};
+  return operator === ALL_VALUES ? new ValueLists() : new Aggregator(operator);
 }
 
 function isEmpty({ floats, histograms, middle }: SeriesWindow): boolean {

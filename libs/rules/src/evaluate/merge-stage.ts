@@ -22,7 +22,8 @@ import { isAlerting, isRecordedAs, recordElements, storable } from '../plan/rule
 import { overLimitProblem } from '../plan/tenant-leaves.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
 import type { TenantHistory } from './recorded-history.ts';
-import { hasViews, viewReader } from './views.ts';
+import { failuresIn, type RuleFailure } from './rule-failures.ts';
+import { hasViews, indexOfFailures, viewReader } from './views.ts';
 import { type Fill, outcomeDuring, withheldOutcome } from './withheld.ts';
 
 /** The result of one rule evaluation in one merge partition. */
@@ -216,16 +217,29 @@ function inputsOfRules(
   };
   const inputsFor = (rule: PlannedRule): Inputs =>
     isAlerting(rule.rule) ? { ...ofAlerts, origins: () => originsOf(rule) } : inputs;
-  const overLimit = ({ leaves: own = [] }: PlannedRule): Inputs | undefined => {
-    if (group.maxSeries === undefined) return undefined;
-    const [problem] = own.flatMap((leaf) => overLimitProblem(leaf, all.ofStream(leaf)) ?? []);
-    return problem === undefined ? undefined : inputsOf(failingWith(problem), timeMs, isPrimary);
+  const marked = failuresIn(planned, partials.get(indexOfFailures(planned)) ?? []);
+  const failuresOf = (rule: PlannedRule): readonly RuleFailure[] => {
+    const limited = group.maxSeries === undefined ? [] : (rule.leaves ?? []);
+    const overLimit = limited.flatMap((leaf) => overLimitProblem(leaf, all.ofStream(leaf)) ?? []);
+    return [
+      ...overLimit.map((problem) => ({ cluster: undefined, problem })),
+      ...(marked.get(rule) ?? []),
+      ...(history?.failuresOf(rule, timeMs) ?? []),
+    ];
   };
-  if (group.perCluster === undefined) return (rule) => overLimit(rule) ?? inputsFor(rule);
+  const failing = ({ problem }: RuleFailure): Inputs => inputsOf(failingWith(problem), timeMs, isPrimary);
+  if (group.perCluster === undefined) return (rule) => failuresOf(rule).map(failing)[0] ?? inputsFor(rule);
   const name = clusterLabelOf(group.perCluster, tenant);
   // All of a cluster is in one partition, which is therefore the primary of its constants.
   const shares = new ClusterShares(all, (share, value) => inputsOf(share, timeMs, true, sharedLabel({ name, value })));
-  return (rule) => overLimit(rule) ?? { ...inputs, clusters: { name, inputs: shares.inputsFor(rule) } };
+  return (rule) => {
+    const byCluster = shares.inputsFor(rule);
+    for (const failure of failuresOf(rule)) {
+      if (failure.cluster === undefined) return failing(failure);
+      byCluster.set(failure.cluster, failing(failure));
+    }
+    return { ...inputs, clusters: { name, inputs: byCluster } };
+  };
 }
 
 function failingWith(problem: string): Partials {

@@ -4,16 +4,19 @@ import type { GroupPartial } from '@tandem/promql/aggregate';
 import type { ProvisionalTick } from '@tandem/promql/window';
 
 import { clusterOf, type Lane, laneOf, type MissingClusters, tenantOf } from '../lanes/lanes.ts';
-import type { PlannedGroup } from '../plan/planned-group.ts';
+import type { PlannedGroup, PlannedRule } from '../plan/planned-group.ts';
 import type { ClusterLabels, Leaf, Origins } from '../plan/program.ts';
 import { isFor } from '../plan/rule.ts';
 import type { ClusterTimes } from './leaf-state.ts';
+import { type RuleFailure, RuleFailures } from './rule-failures.ts';
 import { type SourceStage, UNSELECTED } from './source-stage.ts';
 import { TenantWindows } from './tenant-windows.ts';
 
 /** One tenant's share of the history. */
 export interface TenantHistory {
   evaluate(leaf: Leaf, timeMs: number): readonly GroupPartial[];
+  /** Returns where a rule fails because the history has had no memory for what it reads. */
+  failuresOf(rule: PlannedRule, timeMs: number): readonly RuleFailure[];
   /** Appends results and stale markers. A series ignores anything that is not newer than its last sample. */
   add(timeMs: number, elements: readonly Element[], ended?: readonly (readonly Label[])[]): void;
 }
@@ -24,9 +27,11 @@ export interface TenantHistory {
  */
 export class RecordedHistory {
   readonly windows: TenantWindows;
+  readonly failures: RuleFailures;
 
   /** @param labels the labels that tell which cluster a result is of */
   constructor(groups: readonly PlannedGroup[], labels?: ClusterLabels) {
+    this.failures = new RuleFailures(groups, 'history');
     this.windows = new TenantWindows(
       groups.flatMap(({ historyLeaves }) => historyLeaves),
       labels,
@@ -53,6 +58,11 @@ export class RecordedHistory {
         const stage = this.windows.stages.get(tenant);
         const timeOf = (cluster: string): number | undefined => (isRead(cluster) ? timeMs : undefined);
         return stage?.evaluate(timeMs, leaf, timeOf, isForAlerts ? stage.provisional : undefined) ?? [];
+      },
+      failuresOf: (rule, timeMs) => {
+        const stage = this.windows.stages.get(tenant);
+        const all = stage === undefined ? [] : this.failures.of(rule, stage.shortages, timeMs);
+        return all.filter(({ cluster }) => cluster === undefined || isRead(cluster));
       },
       add: (timeMs, elements, ended = []) => this.#add(tenant, timeMs, elements, ended),
     };
@@ -87,7 +97,10 @@ export class RecordedHistory {
       if (typeof value === 'number') stage.add(series, timeMs, value);
       else stage.addHistogram(series, timeMs, value);
     }
-    for (const series of ended.map(idOf)) if (series !== UNSELECTED) stage.addStaleMarker(series, timeMs);
+    for (const labels of ended) {
+      const series = idOf(labels);
+      if (series !== UNSELECTED) stage.addStaleMarker(series, timeMs);
+    }
   }
 }
 

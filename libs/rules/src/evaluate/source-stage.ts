@@ -1,5 +1,5 @@
 import type { FloatHistogram } from '@tandem/prometheus/histogram';
-import { Int32List, type Label } from '@tandem/prometheus/series';
+import type { Label } from '@tandem/prometheus/series';
 import { FingerprintMap, labelValue } from '@tandem/promql';
 import type { GroupPartial } from '@tandem/promql/aggregate';
 import {
@@ -11,7 +11,6 @@ import {
   type SeriesWindow,
   type TimeRange,
 } from '@tandem/promql/window';
-import { entryOf } from '@tandem/runtime/maps';
 
 import { ByteWriter } from '../parts/bytes.ts';
 import { writeChunk } from '../parts/chunk.ts';
@@ -24,13 +23,34 @@ import { isFor } from '../plan/rule.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { ActiveClusters } from './active-clusters.ts';
 import { LeafIndex } from './leaf-index.ts';
+import { LeafLists } from './leaf-lists.ts';
+import { type LeafMembers, RESULT_BYTES } from './leaf-members.ts';
 import { type ClusterTimes, LeafState } from './leaf-state.ts';
+import { Shortages } from './shortages.ts';
 
 /** The cache of unselected series is cleared at this interval of sample time, so that it cannot grow forever. */
 const UNSELECTED_TTL_MS = 3_600_000;
 
 /** The id of any series that no rule selects. */
 export const UNSELECTED = -1;
+/** It stands for the id of a series while all leaves that select it have given way. */
+const REFUSED = -2;
+
+/** What a series takes beside its samples. In a long window it also has a name and a summary. */
+const SERIES_BYTES = { heap: 32, offHeap: 128, long: 600 };
+/** A series that began this long before its leaf gave way is not taken for the cause. */
+const SETTLED_MS = 600_000;
+
+/** What one leaf holds of one cluster. */
+export interface LeafHolding {
+  readonly leaf: Leaf;
+  readonly cluster: string;
+  readonly bytes: number;
+  /** The labels of some of its newest series. */
+  readonly examples: readonly (readonly Label[])[];
+  /** Frees it. The rules that depend on it fail, and name the label that grew. */
+  giveWay(label: string): void;
+}
 
 /** The open series that one sender has with one value of the cluster label. */
 interface Share {
@@ -47,6 +67,8 @@ interface StageOptions {
   readonly partsUntilMs?: () => number;
   /** The labels that tell a series' cluster, if its sender does not. */
   readonly labels?: ClusterLabels | undefined;
+  /** Learns how much memory new series and results have taken. It may make leaves give way. */
+  readonly onGrowth?: ((bytes: number) => void) | undefined;
 }
 
 /** Returns the time of the next evaluation of a share, Unix ms. */
@@ -60,6 +82,9 @@ export class SourceStage {
   /** The loaded past of long windows, by cover key. A series that one of them has stays open. */
   readonly pastWindows = new Map<string, PastWindow>();
   readonly clusters = new ActiveClusters();
+  readonly shortages = new Shortages();
+  /** Learns of each series that is closed for lack of memory, and whose next samples nobody should wait for. */
+  onDropped: ((series: number) => void) | undefined;
   readonly #store = new SampleStore();
   /** Only the history has any. */
   readonly provisional = new ProvisionalSamples(this.#store);
@@ -71,21 +96,21 @@ export class SourceStage {
   #firstSeenMs = Infinity;
   /** The leaves, by id. */
   #leaves: ReadonlyMap<string, LeafState> = new Map();
-  readonly #leafNumbers = new Map<LeafState, number>();
   #index = new LeafIndex([]);
   /** The id of every series, including unselected ones. */
   readonly #ids = new FingerprintMap();
   #unselectedFromMs: number | undefined;
-  /** For each series, the index of its leaf list in `#lists`. */
-  readonly #selectedBy = new Int32List();
+  readonly #lists = new LeafLists();
   readonly #free: number[] = [];
   /** Closed series that have not been removed from their leaves yet. */
   readonly #closed = new Set<number>();
-  /** Series that belong to the same leaves share one list. */
-  #lists: (readonly LeafState[])[] = [];
-  /** The number of open series of each list. */
-  readonly #listSizes: number[] = [];
-  readonly #listByKey = new Map<string, number>();
+  /** The ids of dropped series that a cover or a provisional result may still refer to. */
+  #parked: number[] = [];
+  #leafBytes = 0;
+  /** The growth that has not been reported yet. */
+  #grownBytes = 0;
+  #timesGivenWay = 0;
+  readonly #onGrowth: StageOptions['onGrowth'];
   readonly #shares = new Map<string, Map<string, Share>>();
   readonly #shareOf: Share[] = [];
   /** Whether series have changed their sender since the leaves last sorted them. */
@@ -94,20 +119,28 @@ export class SourceStage {
   readonly #goesByLabel: boolean;
   readonly #partsUntilMs: () => number;
 
-  constructor(leaves: readonly Leaf[], tenant = '', { partsUntilMs = () => Infinity, labels }: StageOptions = {}) {
+  constructor(
+    leaves: readonly Leaf[],
+    tenant = '',
+    { partsUntilMs = () => Infinity, labels, onGrowth }: StageOptions = {},
+  ) {
+    this.#onGrowth = onGrowth;
     this.#goesByLabel = labels !== undefined;
     const names = labels ?? leaves.find(({ perCluster }) => perCluster !== undefined)?.perCluster;
     this.#clusterLabel = names === undefined ? '' : clusterLabelOf(names, tenant);
     this.#partsUntilMs = partsUntilMs;
-    this.#indexLeaves(leaves.filter((leaf) => isFor(leaf, tenant)).map((leaf) => new LeafState(leaf, tenant)));
+    const onBytes = (change: number): void => {
+      this.#leafBytes += change;
+      this.#grownBytes += Math.max(0, change);
+    };
+    this.#indexLeaves(leaves.filter((leaf) => isFor(leaf, tenant)).map((leaf) => new LeafState(leaf, tenant, onBytes)));
   }
 
   #indexLeaves(leaves: readonly LeafState[]): void {
     this.#leaves = new Map(leaves.map((state) => [state.leaf.id, state]));
-    this.#leafNumbers.clear();
-    this.#listByKey.clear();
     this.#index = new LeafIndex(leaves);
-    for (const state of leaves) this.#leafNumbers.set(state, this.#leafNumbers.size);
+    this.#lists.retain(leaves);
+    this.#leafBytes = leaves.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
   /** Records that the tenant has samples between two times, Unix ms. */
@@ -134,7 +167,7 @@ export class SourceStage {
 
   /** The number of selected series. */
   get series(): number {
-    return this.#selectedBy.length - this.#free.length - this.#closed.size;
+    return this.#lists.length - this.#free.length - this.#parked.length - this.#closed.size;
   }
 
   /** Whether any leaf lacks series because of its limit. */
@@ -151,10 +184,7 @@ export class SourceStage {
 
   /** Returns each combination of leaves that select the same series, with the number of those. */
   selections(): readonly { readonly leaves: readonly Leaf[]; readonly series: number }[] {
-    return this.#lists.flatMap((list, index) => {
-      const series = this.#listSizes[index] ?? 0;
-      return series === 0 ? [] : [{ leaves: list.map(({ leaf }) => leaf), series }];
-    });
+    return this.#lists.sizes();
   }
 
   /** The clusters with selected series, each with the pairs that have sent them. */
@@ -168,7 +198,10 @@ export class SourceStage {
 
   /** Returns a series' id or {@link UNSELECTED}, or `undefined` if it must be {@link open opened} first. */
   find(high: number, low: number): number | undefined {
-    return this.#ids.get(high, low);
+    const series = this.#ids.get(high, low);
+    if (series === undefined) return undefined;
+    if (series < 0) return UNSELECTED;
+    return this.#lists.isOffered(series) ? undefined : series;
   }
 
   /**
@@ -178,23 +211,112 @@ export class SourceStage {
    * @param sender that cluster, or the single agent that sent it
    */
   open(high: number, low: number, labels: readonly Label[], cluster = '', sender = cluster): number {
-    const list = this.#leafListIndex(labels, sender);
-    const selecting = this.#lists[list] ?? [];
+    this.#reportGrowth();
+    const known = this.#ids.get(high, low) ?? UNSELECTED;
+    const joined = this.#lists.holding(known);
+    const selecting = this.#index
+      .selecting(labels)
+      .filter((leaf) => joined.includes(leaf) || leaf.admits(labels, sender));
     if (selecting.length === 0) {
       this.#ids.set(high, low, UNSELECTED);
       return UNSELECTED;
     }
-    const series = this.#free.pop() ?? this.#selectedBy.length;
-    if (series === this.#selectedBy.length) this.#selectedBy.push(list);
-    else this.#selectedBy.set(series, list);
-    this.#ids.set(high, low, series);
-    this.#listSizes[list] = (this.#listSizes[list] ?? 0) + 1;
-    this.#store.open(series);
     const name = this.#clusterLabel === '' ? sender : labelValue(labels, this.#clusterLabel);
-    this.#joinShare(series, name, sender);
-    for (const leaf of selecting) leaf.join(series, labels, this.#goesByLabel ? name : sender);
-    if (selecting.some(isLong)) this.#named.set(series, { high, low, name: nameToText({ cluster, labels }) });
+    const pair = this.#goesByLabel ? name : sender;
+    const hasRoom = (state: LeafState): boolean =>
+      joined.includes(state) || this.shortages.wholeFromMs(state.leaf, state.clusterOf(labels, pair)) !== Infinity;
+    const holding = this.shortages.isEmpty ? selecting : selecting.filter(hasRoom);
+    if (holding.length === 0) {
+      this.#ids.set(high, low, REFUSED);
+      return UNSELECTED;
+    }
+    const series = known >= 0 ? known : this.#create(high, low, name, sender);
+    this.#lists.assign(series, selecting, holding);
+    for (const leaf of holding) if (!joined.includes(leaf)) leaf.join(series, labels, pair);
+    if (holding.some(isLong)) this.#named.set(series, { high, low, name: nameToText({ cluster, labels }) });
     return series;
+  }
+
+  #create(high: number, low: number, cluster: string, sender: string): number {
+    const series = this.#free.pop() ?? this.#lists.length;
+    this.#ids.set(high, low, series);
+    this.#store.open(series);
+    this.#joinShare(series, cluster, sender);
+    this.#grownBytes += SERIES_BYTES.heap + SERIES_BYTES.offHeap;
+    return series;
+  }
+
+  /** Estimates its memory, and that of its results. */
+  bytes(offHeapWeight: number): number {
+    return this.#leafBytes + this.shortages.keptBytes + this.#seriesBytes(offHeapWeight);
+  }
+
+  #seriesBytes(offHeapWeight: number): number {
+    const heapBytes = this.series * SERIES_BYTES.heap + this.#named.size * SERIES_BYTES.long + this.#store.heapBytes;
+    return heapBytes + (this.series * SERIES_BYTES.offHeap + this.#store.offHeapBytes) * offHeapWeight;
+  }
+
+  /** Returns what can give way. The memory of the series is divided evenly among their places in leaves. */
+  holdings(offHeapWeight: number): readonly LeafHolding[] {
+    const all = [...this.#leaves.values()].flatMap((state) =>
+      Array.from(state.byCluster, ([cluster, members]) => ({ state, cluster, members })),
+    );
+    const places = all.reduce((sum, { members }) => sum + members.series.length, 0);
+    const placeBytes = this.#seriesBytes(offHeapWeight) / places;
+    return all.map(({ state, cluster, members }) => ({
+      leaf: state.leaf,
+      cluster,
+      bytes: members.bytes + members.series.length * placeBytes,
+      examples: members.examples,
+      giveWay: (label) => this.#giveWay(state, cluster, members, label),
+    }));
+  }
+
+  /** Takes the log's time (Unix ms), by which leaves that have given way take series again. */
+  passTime(nowMs: number): void {
+    if (!this.shortages.pass(nowMs, this.#lastSeenMs)) return;
+    this.#ids.prune((series) => series === REFUSED);
+    this.#lists.offerAgain();
+  }
+
+  /** Leaves of any stage may give way during this call. */
+  #reportGrowth(): void {
+    const bytes = this.#grownBytes;
+    this.#grownBytes = 0;
+    if (bytes > 0) this.#onGrowth?.(bytes);
+  }
+
+  #giveWay(state: LeafState, cluster: string, members: LeafMembers, label: string): void {
+    const keptBytes = (Math.min(members.results, members.earlierResults) * RESULT_BYTES) / 2;
+    const { sinceMs } = this.shortages.begin({ leaf: state.leaf, cluster, label, keptBytes });
+    const all = Array.from({ length: members.series.length }, (_, index) => members.series.at(index));
+    // What a long window drops is missing from its parts for good, so its older series go only if that is not enough.
+    const isNew = (series: number): boolean =>
+      this.#store.oldestMs(series) > sinceMs - SETTLED_MS && !this.#isReferredTo(series);
+    const dropped = isLong(state) && all.some(isNew) ? all.filter(isNew) : all;
+    for (const series of dropped.filter((each) => !this.#closed.has(each))) this.#drop(series, state);
+    state.sweep((series) => !this.#lists.holding(series).includes(state));
+    this.#ids.prune((series) => series >= 0 && this.#lists.holding(series).length === 0);
+    this.#store.compact();
+    this.#timesGivenWay++;
+  }
+
+  #drop(series: number, state: LeafState): void {
+    state.leave();
+    this.#lists.remove(series, state);
+    const holding = this.#lists.holding(series);
+    if (!holding.some(isLong)) this.#named.delete(series);
+    if (holding.length > 0) return;
+    this.#leaveShare(series);
+    this.#store.close(series);
+    this.onDropped?.(series);
+    const mayBeReferredTo = this.#lists.selecting(series).some(isLong) || this.provisional.has(series);
+    (mayBeReferredTo ? this.#parked : this.#free).push(series);
+  }
+
+  #isReferredTo(series: number): boolean {
+    for (const past of this.pastWindows.values()) if (past.has(series)) return true;
+    return this.provisional.has(series);
   }
 
   /** Gives an open series to another sender. */
@@ -244,12 +366,12 @@ export class SourceStage {
 
   /** Returns the leaves that select a series. */
   leavesOf(series: number): readonly Leaf[] {
-    return this.#leavesIn(series).map(({ leaf }) => leaf);
+    return this.#lists.selecting(series).map(({ leaf }) => leaf);
   }
 
   /** Whether a leaf with this long window selects a series. */
   isInLongWindow(series: number, windowKey: string): boolean {
-    return this.#leavesIn(series).some(({ longWindowKey }) => longWindowKey === windowKey);
+    return this.#lists.holding(series).some(({ longWindowKey }) => longWindowKey === windowKey);
   }
 
   /**
@@ -259,16 +381,27 @@ export class SourceStage {
    */
   evaluate(
     timeMs: number,
-    { id, long, listsClusters }: Leaf,
+    leaf: Leaf,
     timeOf: ClusterTimes = () => timeMs,
     store: SampleSource = this.#store,
   ): readonly GroupPartial[] {
+    const { id, long, listsClusters } = leaf;
     const sealedMs = Math.min(sealedUntil(timeMs), this.#partsUntilMs());
     const past = long && this.pastWindows.get(coverOf(long, timeMs, sealedMs).key);
     const own: ClusterTimes = long ? (cluster) => (timeOf(cluster) === undefined ? undefined : timeMs) : timeOf;
-    const partials = this.#leafOf(id)?.evaluate(own, { store, window: this.#window, past, sealedMs }) ?? [];
+    const ifWhole: ClusterTimes = (cluster) =>
+      timeMs < this.shortages.wholeFromMs(leaf, cluster) ? undefined : own(cluster);
+    const partials = this.#leafOf(id)?.evaluate(ifWhole, { store, window: this.#window, past, sealedMs }) ?? [];
     if (listsClusters !== true) return partials;
     return [...partials, ...this.clusters.partialsAt(timeMs, (cluster) => timeOf(cluster) !== undefined)];
+  }
+
+  /** Like {@link evaluate}, but the leaf may give way for its results. Ask for the failures of rules afterwards. */
+  evaluateWithinBudget(timeMs: number, leaf: Leaf, timeOf: ClusterTimes): readonly GroupPartial[] {
+    const partials = this.evaluate(timeMs, leaf, timeOf);
+    const timesGivenWay = this.#timesGivenWay;
+    this.#reportGrowth();
+    return this.#timesGivenWay === timesGivenWay ? partials : this.evaluate(timeMs, leaf, timeOf);
   }
 
   /** Checks whether a leaf has series of some clusters, with or without a result. */
@@ -302,8 +435,8 @@ export class SourceStage {
    */
   sweep(next: number | NextOf, keepAfterMs = Infinity): number {
     const nextOf: NextOf = typeof next === 'number' ? (): number => next : next;
-    const windowsMs = this.#lists.map((list) => Math.max(0, ...list.map(({ leaf }) => windowInMemoryOf(leaf))));
-    const keptMs = this.#lists.map((list) => (list.some(isLong) ? keepAfterMs : Infinity));
+    const windowsMs = this.#lists.all.map((list) => Math.max(0, ...list.map(({ leaf }) => windowInMemoryOf(leaf))));
+    const keptMs = this.#lists.all.map((list) => (list.some(isLong) ? keepAfterMs : Infinity));
     let timeMs = Math.min(
       nextOf('', ''),
       this.clusters.sweep((pair) => nextOf(pair, pair)),
@@ -311,16 +444,15 @@ export class SourceStage {
     for (const byPair of this.#shares.values())
       for (const share of byPair.values())
         timeMs = Math.min(timeMs, (share.nextMs = nextOf(share.cluster, share.pair)));
-    const holders = [...this.pastWindows.values(), this.provisional];
     this.#unselectedFromMs ??= timeMs;
     const forgetsUnselected = timeMs - this.#unselectedFromMs >= UNSELECTED_TTL_MS;
     if (forgetsUnselected) this.#unselectedFromMs = timeMs;
     this.provisional.sweep();
     this.#ids.prune((series) => {
-      if (series === UNSELECTED) return forgetsUnselected;
-      const list = this.#selectedBy.at(series);
+      if (series < 0) return forgetsUnselected;
+      const list = this.#lists.indexOf(series);
       const oldestMs = Math.min((this.#shareOf[series]?.nextMs ?? timeMs) - (windowsMs[list] ?? 0), keptMs[list] ?? 0);
-      if (this.#store.newestMs(series) > oldestMs || holders.some((holder) => holder.has(series))) {
+      if (this.#store.newestMs(series) > oldestMs || this.#isReferredTo(series)) {
         this.#store.dropBefore(series, oldestMs);
         return false;
       }
@@ -328,6 +460,10 @@ export class SourceStage {
       return true;
     });
     this.#compactClosed();
+    for (const series of this.#parked) if (!this.#isReferredTo(series)) this.#free.push(series);
+    this.#parked = this.#parked.filter((series) => this.#isReferredTo(series));
+    this.#store.compact();
+    this.#ids.compact();
     return timeMs;
   }
 
@@ -335,24 +471,18 @@ export class SourceStage {
   retain(ids: ReadonlySet<string>): void {
     const isKept = ({ leaf }: LeafState): boolean => ids.has(leaf.id);
     this.#indexLeaves([...this.#leaves.values()].filter(isKept));
-    this.#lists = this.#lists.map((list) => list.filter(isKept));
-    for (const series of this.#named.keys()) if (!this.#leavesIn(series).some(isLong)) this.#named.delete(series);
+    for (const series of this.#named.keys()) if (!this.#lists.holding(series).some(isLong)) this.#named.delete(series);
     this.#ids.prune((series) => {
-      if (series === UNSELECTED || this.#leavesIn(series).length > 0) return false;
+      if (series < 0 || this.#lists.holding(series).length > 0) return false;
       this.#close(series);
       return true;
     });
     this.#compactClosed();
   }
 
-  #leavesIn(series: number): readonly LeafState[] {
-    return series === UNSELECTED ? [] : (this.#lists[this.#selectedBy.at(series)] ?? []);
-  }
-
   #close(series: number): void {
-    const list = this.#selectedBy.at(series);
-    this.#listSizes[list] = (this.#listSizes[list] ?? 0) - 1;
-    for (const leaf of this.#leavesIn(series)) leaf.leave();
+    for (const leaf of this.#lists.holding(series)) leaf.leave();
+    this.#lists.close(series);
     this.#leaveShare(series);
     this.#store.close(series);
     this.#named.delete(series);
@@ -365,13 +495,6 @@ export class SourceStage {
     for (const leaf of this.#leaves.values()) leaf.sweep((series) => this.#closed.has(series));
     for (const series of this.#closed) this.#free.push(series);
     this.#closed.clear();
-  }
-
-  /** Returns the index of the list of leaves that select a series and have room for it. */
-  #leafListIndex(labels: readonly Label[], pair: string): number {
-    const selecting = this.#index.selecting(labels).filter((leaf) => leaf.admits(labels, pair));
-    const key = selecting.map((leaf) => this.#leafNumbers.get(leaf)).join();
-    return entryOf(this.#listByKey, key, () => this.#lists.push(selecting) - 1);
   }
 }
 

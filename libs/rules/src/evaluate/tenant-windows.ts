@@ -24,6 +24,8 @@ export class TenantWindows {
   readonly #covers = new Map<string, Cover>();
   /** Samples up to this time (Unix ms) are in parts. If there are long windows, newer ones are never dropped. */
   sealedMs = -Infinity;
+  /** It is set while the windows are under the memory budget. */
+  onGrowth: ((bytes: number) => void) | undefined;
 
   readonly #labels: ClusterLabels | undefined;
 
@@ -65,7 +67,8 @@ export class TenantWindows {
 
   stageOf(tenant: string): SourceStage {
     return entryOf(this.#stages, tenant, () => {
-      const options = { partsUntilMs: () => this.sealedMs, labels: this.#labels };
+      const onGrowth = (bytes: number): void => this.onGrowth?.(bytes);
+      const options = { partsUntilMs: () => this.sealedMs, labels: this.#labels, onGrowth };
       return new SourceStage([...this.#leaves.values()], tenant, options);
     });
   }
@@ -83,6 +86,11 @@ export class TenantWindows {
     for (const stage of this.#stages.values()) stage.retain(ids);
   }
 
+  /** Tells all tenants the time (Unix ms), so that the shortages of silent ones pass too. */
+  passTime(nowMs: number): void {
+    for (const stage of this.#stages.values()) stage.passTime(nowMs);
+  }
+
   /** Frees the samples, series and tenants that no evaluation needs, given the time of each cluster's next one. */
   sweep(nextOf: (tenant: string, cluster: string, pair: string) => number): void {
     for (const [tenant, stage] of this.#stages) {
@@ -90,7 +98,7 @@ export class TenantWindows {
         (cluster, pair) => nextOf(tenant, cluster, pair),
         this.#longReachMs > 0 ? this.sealedMs : Infinity,
       );
-      if (stage.series === 0 && !stage.isActive(timeMs)) this.#stages.delete(tenant);
+      if (stage.series === 0 && stage.shortages.isEmpty && !stage.isActive(timeMs)) this.#stages.delete(tenant);
     }
   }
 

@@ -19,6 +19,8 @@ const VIEWS = [
   'late-newest',
   /** One partial without labels, if a leaf has no result although it selects series that are not missing. */
   'selected',
+  /** Only its first index is used. It has the marks of the rules that fail for lack of memory. */
+  'failed',
 ] as const;
 
 export type View = (typeof VIEWS)[number];
@@ -28,6 +30,11 @@ export function indexOf(group: PlannedGroup, view: View, { id }: Leaf): number {
   const leaves = sourceLeavesOf(group);
   const at = leaves.findIndex((leaf) => leaf.id === id);
   return at < 0 ? -1 : VIEWS.indexOf(view) * leaves.length + at;
+}
+
+/** Returns the index under which the marks of failing rules are sent. Every merge partition gets them. */
+export function indexOfFailures(group: PlannedGroup): number {
+  return VIEWS.indexOf('failed') * sourceLeavesOf(group).length;
 }
 
 /** Checks whether a step has any view but the first. */

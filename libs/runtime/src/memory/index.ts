@@ -1,3 +1,4 @@
+export { nearLimitCheck } from './limits.ts';
 export { type MemoryAccount, MemoryBudget } from './memory-budget.ts';
 export { grownLabel, OVER_BUDGET_METRICS, type OverBudget, OverBudgetReport } from './over-budget.ts';
 export { processBudget, releaseThreadMemory } from './process-budget.ts';

@@ -2,6 +2,8 @@ import { MemoryLedger } from './memory-ledger.ts';
 
 /** What has given way returns only below this share of the budget, so that it does not come and go at the edge. */
 const RETURN_SHARE = 0.8;
+/** If memory runs out even with a sixteenth of the budget, the cause lies outside it. */
+const MAX_HALVINGS = 4;
 
 /** The memory of one holder, such as the windows of a thread. It consists of consumers, which give way one by one. */
 export interface MemoryAccount {
@@ -26,13 +28,29 @@ interface Holding {
  * and at regular times, so nothing is taken from them in the middle of their work.
  */
 export class MemoryBudget {
-  readonly limitBytes: number;
+  /** A byte outside the heaps counts this much, because only the container limits those. */
+  readonly offHeapWeight: number;
+  readonly fullBytes: number;
   readonly #ledger: MemoryLedger;
   readonly #holdings = new Set<Holding>();
 
-  constructor(limitBytes = Infinity, ledger = new MemoryLedger()) {
-    this.limitBytes = limitBytes;
+  constructor(limitBytes = Infinity, ledger = new MemoryLedger(), offHeapWeight = 1) {
+    this.fullBytes = limitBytes;
+    this.offHeapWeight = offHeapWeight;
     this.#ledger = ledger;
+  }
+
+  get limitBytes(): number {
+    return this.fullBytes / 2 ** this.#ledger.halvings;
+  }
+
+  /** How often the budget of all threads is halved, because memory has run out in spite of it. */
+  get halvings(): number {
+    return this.#ledger.halvings;
+  }
+
+  set halvings(count: number) {
+    this.#ledger.halvings = Math.min(count, MAX_HALVINGS);
   }
 
   /** What all threads hold. */

@@ -7,15 +7,25 @@ const KIB = 1024;
 /** What each thread holds, in memory that they all share. A busy thread thus never keeps another from deciding. */
 export class MemoryLedger {
   readonly buffer: SharedArrayBuffer;
+  readonly #halvings: Int32Array;
   readonly #cells: Int32Array;
   readonly #row: number;
 
-  constructor(buffer = new SharedArrayBuffer(MAX_THREADS * WIDTH * Int32Array.BYTES_PER_ELEMENT), threadId = 0) {
+  constructor(buffer = new SharedArrayBuffer((1 + MAX_THREADS * WIDTH) * Int32Array.BYTES_PER_ELEMENT), threadId = 0) {
     this.buffer = buffer;
-    this.#cells = new Int32Array(buffer);
+    this.#halvings = new Int32Array(buffer, 0, 1);
+    this.#cells = new Int32Array(buffer, Int32Array.BYTES_PER_ELEMENT);
     let row = 0;
     while (Atomics.compareExchange(this.#cells, row + COLUMNS.owner, 0, threadId + 1) !== 0) row += WIDTH;
     this.#row = row;
+  }
+
+  get halvings(): number {
+    return Atomics.load(this.#halvings, 0);
+  }
+
+  set halvings(count: number) {
+    Atomics.store(this.#halvings, 0, count);
   }
 
   write(bytes: number, largestBytes: number): void {

@@ -1,13 +1,10 @@
-import { totalmem } from 'node:os';
-import { getHeapStatistics } from 'node:v8';
 import { getEnvironmentData, setEnvironmentData, threadId } from 'node:worker_threads';
 
+import { containerBytes, oldHeapBytes } from './limits.ts';
 import { MemoryBudget } from './memory-budget.ts';
 import { MemoryLedger } from './memory-ledger.ts';
 
 const KEY = 'tandem.memory';
-/** The heap's limit includes the young generation, which holds no lasting state. */
-const YOUNG_BYTES = 48 * 1_048_576;
 /** The rest of a heap is for code and for the collector. */
 const HEAP_SHARE = 0.75;
 const HEAP_FIXED_BYTES = 32 * 1_048_576;
@@ -34,22 +31,12 @@ export function processBudget(): MemoryBudget {
   const ledger = new MemoryLedger(shared?.buffer, threadId);
   const limitBytes = shared?.limitBytes ?? budgetBytesOf(oldHeapBytes(), containerBytes());
   setEnvironmentData(KEY, { limitBytes, buffer: ledger.buffer } satisfies SharedBudget);
-  own = { budget: new MemoryBudget(limitBytes, ledger), ledger };
+  const offHeapWeight = limitBytes / (containerBytes() * CONTAINER_SHARE);
+  own = { budget: new MemoryBudget(limitBytes, ledger, offHeapWeight), ledger };
   return own.budget;
 }
 
 /** Gives back what a thread held when it ended. */
 export function releaseThreadMemory(endedThreadId: number): void {
   own?.ledger.release(endedThreadId);
-}
-
-function oldHeapBytes(): number {
-  const options = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
-  const mebibytes = Number([...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/gu)].at(-1)?.[1] ?? 0);
-  return mebibytes > 0 ? mebibytes * 1_048_576 : getHeapStatistics().heap_size_limit - YOUNG_BYTES;
-}
-
-function containerBytes(): number {
-  const limitBytes = process.constrainedMemory();
-  return limitBytes > 0 ? Math.min(limitBytes, totalmem()) : totalmem();
 }

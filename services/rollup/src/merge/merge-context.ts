@@ -1,4 +1,5 @@
 import type { Claim } from '@tandem/log';
+import type { RulesMemory } from '@tandem/rules/budget';
 import type { PlannedGroup } from '@tandem/rules/groups';
 
 import type { StoredAlerts } from '../alerting/stored-alerts.ts';
@@ -15,6 +16,7 @@ export interface MergeOptions extends Pick<
   'log' | 'settings' | 'parts' | 'now' | 'logger' | 'supervisor' | 'storeFill'
 > {
   readonly claim: Claim;
+  readonly memory: RulesMemory;
   readonly rules: ActiveRules;
   readonly observer: MergeObserver;
   /** Returns when this instance began to run its present rules, Unix ms. */

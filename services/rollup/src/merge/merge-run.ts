@@ -207,6 +207,8 @@ export class MergeRun {
     const otherIds = new Set(rules.configured.map(({ id }) => id));
     for (const { id } of versions.onPrimary) otherIds.delete(id);
     return new PrimaryHistory({
+      memory: this.#context.memory,
+      ended: this.#signal,
       log,
       settings,
       signal,

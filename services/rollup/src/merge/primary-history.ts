@@ -1,5 +1,6 @@
 import { type LogRecord, readToBarrier } from '@tandem/log';
 import { HEADER, isBody, isProvisional, isSubquerySteps, readHeader } from '@tandem/records';
+import type { RulesMemory } from '@tandem/rules/budget';
 import { RecordedHistory, UNSELECTED } from '@tandem/rules/evaluate';
 import { type ClusterLabels, dueRules, LOOKBACK_MS, nextTick, type PlannedGroup } from '@tandem/rules/groups';
 import { type Lane, laneOf, type Position, recordedTimeOf, slowestOf } from '@tandem/rules/lanes';
@@ -20,6 +21,9 @@ type Stored = Pick<LogRecord, 'headers' | 'value'> & Partial<Pick<LogRecord, 'ke
 
 interface PrimaryHistoryOptions extends LogAccess {
   readonly partition: number;
+  readonly memory: RulesMemory;
+  /** Aborts when the history is no longer needed. */
+  readonly ended: AbortSignal;
   /** The groups whose primary is this partition. */
   readonly groups: readonly PlannedGroup[];
   /** The ids of the configured groups that have another primary. */
@@ -81,6 +85,7 @@ export class PrimaryHistory {
     if (this.#history === undefined || isBehind || this.#options.past.hasNewSteps)
       this.#history = await this.#read(timeMs);
     const { windows } = this.#history;
+    windows.passTime(Math.max(timeMs, this.#newestMs));
     await this.#options.longWindows.prepare(windows, { leaves, timeMs, oldestMs: this.#oldestMs(timeMs) });
     if (timeMs <= this.#newestMs) return;
     this.#newestMs = timeMs;
@@ -118,6 +123,8 @@ export class PrimaryHistory {
   async #read(timeMs: number): Promise<RecordedHistory> {
     const { log, settings, partition: own, groups, commit, signal } = this.#options;
     const history = new RecordedHistory(groups, this.#options.clusterLabels);
+    if (this.#history !== undefined) this.#options.memory.release(this.#history);
+    this.#options.memory.watch(history, this.#options.ended);
     this.#readAtMs = timeMs;
     if (history.windows.reachMs === 0) return history;
     await commit();

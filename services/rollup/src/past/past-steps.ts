@@ -5,6 +5,7 @@ import type { LogRecord } from '@tandem/log';
 import type { Element } from '@tandem/promql';
 import type { TimeRange } from '@tandem/promql/window';
 import { SUBQUERY_KIND } from '@tandem/records';
+import type { RulesMemory } from '@tandem/rules/budget';
 import { evaluateRules, RecordedHistory, TenantWindows } from '@tandem/rules/evaluate';
 import { isFor, nextTick, type PlannedGroup, reachOf } from '@tandem/rules/groups';
 import type { RuleReads } from '@tandem/rules/reads';
@@ -28,10 +29,15 @@ export class PastSteps {
   readonly #groups: readonly PlannedGroup[];
   /** How much earlier inner subqueries must begin. */
   readonly #nestedMs: number;
+  readonly #memory: RulesMemory;
   readonly #raw: PastSamples;
   readonly #recorded: PastSamples;
 
-  constructor(access: LogAccess, groups: readonly PlannedGroup[], wanted: WantedSteps) {
+  constructor(
+    access: LogAccess & { readonly memory: RulesMemory },
+    groups: readonly PlannedGroup[],
+    wanted: WantedSteps,
+  ) {
     const depths = new Map<string, number>();
     const byKey = new Map<string, PlannedGroup>();
     const all = groups.flatMap((planned) =>
@@ -54,6 +60,7 @@ export class PastSteps {
       byKey.set(reads.key, { ...planned, id: reads.key, group, rules: [subquery], leaves, historyLeaves, stepsMs: [] });
     }
     this.#wanted = wanted;
+    this.#memory = access.memory;
     this.#groups = [...byKey.values()];
     this.#nestedMs = Math.max(0, ...depths.values());
     this.#raw = new PastSamples(access, 'source');
@@ -78,6 +85,7 @@ export class PastSteps {
     if (!this.has(range)) return;
     const stream = new TenantWindows(this.#groups.flatMap(({ leaves }) => leaves));
     const history = new RecordedHistory(this.#groups);
+    for (const windows of [stream, history.windows]) this.#memory.confine(windows);
     for (const piece of piecesOf(this.#inputOf(range))) {
       await this.#raw.load(piece, stream);
       await this.#recorded.load(piece, history.windows);
@@ -110,7 +118,9 @@ function* evaluate(
 ): Generator<readonly [tenant: string, elements: readonly Element[]], void, void> {
   for (const [tenant, stage] of stream.stages) {
     if (!stage.hasBegun(timeMs) || !isFor(planned.group, tenant)) continue;
-    const partials = new Map(planned.leaves.map((leaf, index) => [index, stage.evaluate(timeMs, leaf)]));
+    const partials = new Map(
+      planned.leaves.map((leaf, index) => [index, stage.evaluateWithinBudget(timeMs, leaf, () => timeMs)]),
+    );
     const context = { tenant, timeMs, isPrimary: true, history: history.of(tenant) };
     const [outcome] = evaluateRules(planned, partials, context).outcomes;
     if (outcome?.ok === true) yield [tenant, outcome.elements];

@@ -1,4 +1,5 @@
 import type { Sureness } from '@tandem/rules/alerts';
+import { NoRoomError } from '@tandem/rules/budget';
 import type { PlannedGroup, PlannedRule } from '@tandem/rules/groups';
 import { UNSEALED_MS } from '@tandem/rules/parts';
 import { type Certainty, exactFrom, isLong, type RuleReads, weakest, windowsOf } from '@tandem/rules/reads';
@@ -21,6 +22,9 @@ export interface PastOptions extends Omit<FillerOptions, 'beginnings'> {
   /** When this instance began to run its present rules, Unix ms. */
   readonly loadedAtMs: number;
 }
+
+/** A past that did not fit into memory is read again after this long. */
+const NO_ROOM_RETRY_MS = 300_000;
 
 interface PastStart {
   readonly checkpoint: StoredCheckpoint;
@@ -166,9 +170,18 @@ export class Past {
   }
 
   #repeat(step: () => Promise<void>): Promise<void> {
-    const { settings, supervisor, signal } = this.#options;
+    const { settings, supervisor, now, signal } = this.#options;
     const task = { name: 'past of new rules', problem: 'cannot read the past of new rules, trying again', signal };
-    return supervisor.repeat(task, { firstMs: 0, intervalMs: settings.tickMs }, step);
+    let refusedAtMs = -Infinity;
+    return supervisor.repeat(task, { firstMs: 0, intervalMs: settings.tickMs }, async () => {
+      if (now() - refusedAtMs < NO_ROOM_RETRY_MS) throw new NoRoomError();
+      try {
+        await step();
+      } catch (error) {
+        if (error instanceof NoRoomError) refusedAtMs = now();
+        throw error;
+      }
+    });
   }
 
   /** Computes the steps up to a subquery's first tick, as far back as memory holds them. */

@@ -1,6 +1,7 @@
 import type { OutgoingRecord, RecordAppender } from '@tandem/log';
 import type { TimeRange } from '@tandem/promql/window';
 import type { WindowCoverage } from '@tandem/records';
+import type { RulesMemory } from '@tandem/rules/budget';
 import { TenantWindows } from '@tandem/rules/evaluate';
 import { LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
 import { sealedUntil, spanAt, spansOf } from '@tandem/rules/parts';
@@ -23,6 +24,7 @@ export type StoreFill = (tenant: string, windows: readonly Window[], signal: Abo
 export interface FillerOptions extends LogAccess {
   readonly log: LogAccess['log'] & RecordAppender;
   readonly parts: SharedParts;
+  readonly memory: RulesMemory;
   readonly groups: readonly PlannedGroup[];
   readonly beginnings: Beginnings;
   /** Resolves to nothing while no store is set. */
@@ -166,6 +168,7 @@ export class WindowFiller {
       for (const [partition, store] of stores.entries()) {
         if (store.has(span)) continue;
         const memory = new TenantWindows(windows.map(({ leaf }) => leaf));
+        this.#options.memory.confine(memory);
         await steps.compute(span, (record) => samples.add(record, span, memory));
         if (stage === 'source') await samples.load(span, memory, partition);
         // A recorded series may have moved between partitions, and its samples must be added oldest first.

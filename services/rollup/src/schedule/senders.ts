@@ -114,7 +114,10 @@ export class Senders {
   }
 
   paceOf(stage: SourceStage): SeriesPace {
-    const pace = this.#paces.get(stage) ?? new SeriesPace();
+    const known = this.#paces.get(stage);
+    if (known !== undefined) return known;
+    const pace = new SeriesPace();
+    stage.onDropped = (series) => pace.forget(series);
     this.#paces.set(stage, pace);
     return pace;
   }

@@ -56,6 +56,11 @@ export class SeriesPace {
     this.#numbers.set([-Infinity, Infinity, Infinity, NaN], series * FIELDS);
   }
 
+  /** Expects no more samples of a series. */
+  forget(series: number): void {
+    if (series < this.#selections.length) this.#selections[series] = undefined;
+  }
+
   /** Notes a sample that is newer than the last of its series. */
   add(series: number, timeMs: number, value: number): void {
     const numbers = this.#numbers;

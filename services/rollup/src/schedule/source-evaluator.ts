@@ -1,5 +1,5 @@
 import type { GroupPartial, PartialsByLeaf } from '@tandem/promql/aggregate';
-import { type SourceStage, TenantWindows } from '@tandem/rules/evaluate';
+import { indexOfFailures, RuleFailures, type SourceStage, TenantWindows } from '@tandem/rules/evaluate';
 import {
   hasAlertingRules,
   hasLanePerCluster,
@@ -67,6 +67,7 @@ const BY_WATERMARK: Waiting = {
 export class SourceEvaluator {
   readonly windows: TenantWindows;
   readonly senders = new Senders();
+  failures: RuleFailures;
   lateTotals = new LateTotals();
   /** The clusters whose windows are kept for a time before the watermark, with that time. */
   keptFromMs: ReadonlyMap<Lane, number> = new Map();
@@ -79,6 +80,7 @@ export class SourceEvaluator {
   constructor(groups: readonly PlannedGroup[], progress: SourceProgress, waiting = (): Waiting => BY_WATERMARK) {
     this.windows = new TenantWindows(groups.flatMap(sourceLeavesOf));
     this.#groups = groups;
+    this.failures = new RuleFailures(groups, 'source');
     this.#schedule = new Schedule(groups, progress);
     this.#waiting = waiting;
   }
@@ -98,6 +100,7 @@ export class SourceEvaluator {
     const leaves = groups.flatMap(sourceLeavesOf);
     if (!leaves.every((leaf) => this.windows.has(leaf)) || schedule.oldestMs(atOf) < this.#retainedFromMs) return false;
     this.#groups = groups;
+    this.failures = new RuleFailures(groups, 'source');
     this.#schedule = schedule;
     this.windows.retain(leaves);
     this.lateTotals.retain(groups);
@@ -196,6 +199,7 @@ export class SourceEvaluator {
       return keptMs;
     };
     for (const [tenant, own] of this.senders.byTenant) for (const { name } of own) nextOf(tenant, name.cluster);
+    this.windows.passTime(usualMs);
     this.windows.sweep(nextOf);
     this.keptFromMs = keptFromMs;
   }
@@ -231,6 +235,10 @@ export class SourceEvaluator {
     for (const [tenant, stage] of this.windows.stages) {
       if (!isFor(group.group, tenant) || (isPerTenant && passIn(tenant, includes) === undefined)) continue;
       const partials = partialsOf(step, leaves, { tenant, stage }, lastSeen.get(tenant) ?? new Map());
+      const isInStep = (cluster: string): boolean =>
+        passIn(group.laneScheme.laneOf(tenant, cluster), includes) !== undefined;
+      const marks = this.failures.marksOf(group, stage.shortages, timeMs, isInStep);
+      if (marks.length > 0) partials.set(indexOfFailures(group), marks);
       const isActive = isPerTenant && stage.hasBegun(timeMs) && stage.isActive(timeMs);
       if (partials.size > 0 || isActive) tenants.set(tenant, partials);
     }

@@ -41,7 +41,7 @@ export function partialsOf(
   const partials = new Map<number, readonly GroupPartial[]>();
   const add = (view: View, some: readonly Leaf[], timeOf: ClusterTimes): void => {
     for (const leaf of some) {
-      const found = stage.evaluate(timeMs, leaf, timeOf);
+      const found = stage.evaluateWithinBudget(timeMs, leaf, timeOf);
       if (found.length > 0) partials.set(indexOf(group, view, leaf), found);
     }
   };

@@ -7,6 +7,7 @@ import {
   isWatermark,
   readDedupedNote,
 } from '@tandem/records';
+import type { RulesMemory } from '@tandem/rules/budget';
 import { laneOf } from '@tandem/rules/lanes';
 
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
@@ -50,6 +51,7 @@ export function loadRecord(
     hasSamples = true;
     const { tenant, pair, shard, agent } = headers;
     const stage = evaluator.windows.stageOf(tenant);
+    stage.passTime(record.timestampMs);
     stage.markSeen(minTimestampMs, maxTimestampMs);
     // Guests do not move the clock of the cluster that they name. They count as a sender that has no clock.
     const isOwn = pair !== undefined && pair.isGuest !== true;
@@ -142,6 +144,7 @@ export interface ReplaySource {
   readonly claim: Claim;
   readonly settings: RollupSettings;
   readonly present: Present;
+  readonly memory: RulesMemory;
   readonly counting: WithoutTakenBack;
 }
 

@@ -1,6 +1,6 @@
 import type { OutgoingRecord } from '@tandem/log';
 import type { GroupPartial } from '@tandem/promql/aggregate';
-import { partitionerOf } from '@tandem/rules/evaluate';
+import { indexOfFailures, partitionerOf } from '@tandem/rules/evaluate';
 import { type Leaf, primaryPartitionOf, sourceLeavesOf } from '@tandem/rules/groups';
 import { type Position, slowestOf } from '@tandem/rules/lanes';
 
@@ -101,12 +101,15 @@ function distribute({ group, tenants }: SourceEvaluation, partitions: number): r
   const shares = Array.from({ length: partitions }, (): Share => new Map());
   const primary = primaryPartitionOf(group, partitions);
   const leaves = sourceLeavesOf(group);
+  const ofFailures = indexOfFailures(group);
   for (const [tenant, partials] of tenants) {
     // The primary emits constants, so it needs to know every tenant.
     shares[primary]?.set(tenant, new Map());
     for (const [index, all] of partials) {
       const leaf = leaves[index % leaves.length];
-      for (const [partition, list] of leaf === undefined ? [] : divide(all, leaf, partitions, primary)) {
+      if (leaf === undefined) continue;
+      const lists = index === ofFailures ? shares.map(() => all).entries() : divide(all, leaf, partitions, primary);
+      for (const [partition, list] of lists) {
         const share = shares[partition];
         share?.set(tenant, (share.get(tenant) ?? new Map<number, readonly GroupPartial[]>()).set(index, list));
       }

@@ -1,0 +1,144 @@
+// Which rules fail because leaves have given way to the memory budget, and how a source tells the merge stage.
+import { labelValue } from '@tandem/promql';
+import type { GroupPartial } from '@tandem/promql/aggregate';
+import { entryOf } from '@tandem/runtime/maps';
+
+import { UNSEALED_MS } from '../parts/spans.ts';
+import { CLUSTER } from '../plan/per-cluster.ts';
+import type { PlannedGroup, PlannedRule } from '../plan/planned-group.ts';
+import type { Leaf } from '../plan/program.ts';
+import { isAlerting } from '../plan/rule.ts';
+import { isLong, type RuleReads, windowsOf } from '../plan/rule-reads.ts';
+import type { Shortage, Shortages } from './shortages.ts';
+
+const PROBLEM = '__tandem_problem__';
+
+export interface RuleFailure {
+  /** Without it, the rule fails in all clusters. */
+  readonly cluster: string | undefined;
+  readonly problem: string;
+}
+
+/** For each leaf id, the time for which a rule still depends on what that leaf has lacked, in ms. */
+type Dependence = ReadonlyMap<string, number>;
+
+/** Knows the leaves of one stage on which each rule depends, also through the recorded series that it reads. */
+export class RuleFailures {
+  readonly groups: readonly PlannedGroup[];
+  readonly #stage: 'source' | 'history';
+  readonly #groupOf = new Map<PlannedRule, PlannedGroup>();
+  readonly #ruleOf = new Map<RuleReads | undefined, PlannedRule>();
+  readonly #dependences = new Map<PlannedRule, Dependence>();
+
+  constructor(groups: readonly PlannedGroup[], stage: 'source' | 'history') {
+    this.groups = groups;
+    this.#stage = stage;
+  }
+
+  /** Returns the shortages that make a rule or subquery fail at a time. */
+  causesOf(rule: PlannedRule, shortages: Shortages, timeMs: number): readonly Shortage[] {
+    if (shortages.isEmpty) return [];
+    const dependence = this.#dependenceOf(rule);
+    return shortages.all.filter(({ leaf, wholeFromMs }) => {
+      const afterMs = dependence.get(leaf.id);
+      return afterMs !== undefined && timeMs < wholeFromMs + afterMs;
+    });
+  }
+
+  of(rule: PlannedRule, shortages: Shortages, timeMs: number): readonly RuleFailure[] {
+    return this.causesOf(rule, shortages, timeMs).map((shortage) => {
+      const isApart = shortage.leaf.perCluster !== undefined && this.#groupOf.get(rule)?.group.perCluster !== undefined;
+      return { cluster: isApart ? shortage.cluster : undefined, problem: problemOf(shortage) };
+    });
+  }
+
+  /** Returns the failures of a group as partials. Their numbers are the rule's place, and 1 if all clusters fail. */
+  marksOf(
+    group: PlannedGroup,
+    shortages: Shortages,
+    timeMs: number,
+    isInStep: (cluster: string) => boolean,
+  ): readonly GroupPartial[] {
+    if (shortages.isEmpty) return [];
+    return withSubqueries(group).flatMap((rule, place) =>
+      this.of(rule, shortages, timeMs)
+        .filter(({ cluster = '' }) => isInStep(cluster))
+        .map((failure) => markOf(failure, place)),
+    );
+  }
+
+  #dependenceOf(rule: PlannedRule): Dependence {
+    const known = this.#dependences.get(rule);
+    if (known !== undefined) return known;
+    if (this.#groupOf.size === 0) this.#indexRules();
+    const own = new Map(this.#leavesOf(rule).map(({ id }) => [id, 0]));
+    // A cycle of rules ends here.
+    this.#dependences.set(rule, own);
+    for (const window of rule.reads === undefined ? [] : windowsOf(rule.reads)) {
+      // A window of days must not be without results for as long.
+      const reachMs = isLong(window) ? UNSEALED_MS : window.reachMs;
+      for (const source of window.sources) {
+        const writer = this.#writerOf(source);
+        for (const [id, afterMs] of writer === undefined || writer === rule ? [] : this.#dependenceOf(writer))
+          own.set(id, Math.max(own.get(id) ?? 0, afterMs + reachMs + source.intervalMs));
+      }
+    }
+    return own;
+  }
+
+  /** A reload may keep a group from the plan before, so its rules are also found by their keys. */
+  #writerOf(source: RuleReads): PlannedRule | undefined {
+    const isSame = ({ reads }: PlannedRule): boolean => reads?.key === source.key && reads.alias === source.alias;
+    return this.#ruleOf.get(source) ?? [...this.#ruleOf.values()].find(isSame);
+  }
+
+  #indexRules(): void {
+    for (const group of this.groups) {
+      for (const rule of withSubqueries(group)) {
+        this.#groupOf.set(rule, group);
+        this.#ruleOf.set(rule.reads, rule);
+      }
+    }
+  }
+
+  #leavesOf(planned: PlannedRule): readonly Leaf[] {
+    if (this.#stage === 'history') return planned.historyLeaves ?? [];
+    const group = this.#groupOf.get(planned);
+    // A result whose duplicate went unseen would reach the targets twice.
+    const duplicates = isAlerting(planned.rule) ? [] : (group?.duplicateLeaves ?? []);
+    const own = duplicates.filter(({ program }) => program.metric === planned.rule.record);
+    return [...(planned.leaves ?? group?.leaves ?? []), ...own];
+  }
+}
+
+/** Reads the marks that the sources have sent for a group. */
+export function failuresIn(
+  group: PlannedGroup,
+  marks: readonly GroupPartial[],
+): ReadonlyMap<PlannedRule, readonly RuleFailure[]> {
+  const rules = marks.length === 0 ? [] : withSubqueries(group);
+  const failures = new Map<PlannedRule, RuleFailure[]>();
+  for (const { labels, partial } of marks) {
+    const rule = rules[partial.numbers[0] ?? NaN];
+    const cluster = partial.numbers[1] === 1 ? undefined : labelValue(labels, CLUSTER);
+    if (rule !== undefined) entryOf(failures, rule, () => []).push({ cluster, problem: labelValue(labels, PROBLEM) });
+  }
+  return failures;
+}
+
+function markOf({ cluster, problem }: RuleFailure, place: number): GroupPartial {
+  const lane = cluster === undefined || cluster === '' ? [] : [{ name: CLUSTER, value: cluster }];
+  const numbers = [place, Number(cluster === undefined)];
+  return { labels: [...lane, { name: PROBLEM, value: problem }], partial: { numbers } };
+}
+
+function withSubqueries({ rules }: PlannedGroup): readonly PlannedRule[] {
+  return rules.flatMap((rule) => [...(rule.subqueries ?? []), rule]);
+}
+
+function problemOf({ leaf, cluster, label }: Shortage): string {
+  const place = cluster === '' ? '' : ` in cluster ${JSON.stringify(cluster)}`;
+  const cause = label === '' ? '' : `, as the label ${JSON.stringify(label)} has too many values`;
+  const series = `the series of ${leaf.program.metric ?? 'a selector'}${place}`;
+  return `${series} exceeded the memory budget${cause}: the rule returns once a whole window of them fits`;
+}

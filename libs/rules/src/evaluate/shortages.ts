@@ -1,0 +1,88 @@
+// The leaves that have given way to the memory budget (rollup's SPEC.md, "The memory budget").
+import { entryOf } from '@tandem/runtime/maps';
+
+import { type Leaf, windowInMemoryOf } from '../plan/program.ts';
+
+/** A leaf takes series again after this long. If they are still too many, it gives way before it has any result. */
+const RETRY_MS = 120_000;
+/** A sample that is further ahead of the log's time comes from a wrong clock, and no leaf waits for its time. */
+const MAX_AHEAD_MS = 600_000;
+/** Lanes that lag, and rules that read the results, ask about a shortage after its end. */
+const KEPT_MS = 86_400_000;
+
+/** The time in which a leaf lacks series of a cluster. Times are Unix ms. */
+export interface Shortage {
+  readonly leaf: Leaf;
+  readonly cluster: string;
+  /** The name of the label that grew, or the empty string. */
+  readonly label: string;
+  readonly sinceMs: number;
+  /** The memory of the last results, which the merge stage keeps while the rule fails. */
+  readonly keptBytes: number;
+  readonly retryAtMs: number;
+  /** The first evaluation whose window lacks nothing. It is ∞ while the leaf refuses series. */
+  wholeFromMs: number;
+}
+
+/** The shortages of one tenant in one partition. They go by the log's time, so they also pass during a replay. */
+export class Shortages {
+  readonly #byLeaf = new Map<string, Map<string, Shortage>>();
+  #nowMs = -Infinity;
+
+  get isEmpty(): boolean {
+    return this.#byLeaf.size === 0;
+  }
+
+  /** A shortage is over if it was whole by this time. A later one may come back with its first results. */
+  get provenMs(): number {
+    return this.#nowMs - RETRY_MS;
+  }
+
+  get all(): readonly Shortage[] {
+    return [...this.#byLeaf.values()].flatMap((byCluster) => [...byCluster.values()]);
+  }
+
+  get keptBytes(): number {
+    if (this.isEmpty) return 0;
+    return this.all.reduce((sum, { wholeFromMs, keptBytes }) => sum + (wholeFromMs > this.provenMs ? keptBytes : 0), 0);
+  }
+
+  /** Returns the time from which a leaf has all samples of a cluster, which is −∞ unless it has given way. */
+  wholeFromMs({ id }: Leaf, cluster: string): number {
+    return this.#byLeaf.get(id)?.get(cluster)?.wholeFromMs ?? -Infinity;
+  }
+
+  /** Begins a shortage, or prolongs one that has not ended. */
+  begin(cause: Pick<Shortage, 'leaf' | 'cluster' | 'label' | 'keptBytes'>): Shortage {
+    const byCluster = entryOf(this.#byLeaf, cause.leaf.id, () => new Map<string, Shortage>());
+    const before = byCluster.get(cause.cluster);
+    const first =
+      before !== undefined && before.wholeFromMs > this.provenMs ? before : { ...cause, sinceMs: this.#nowMs };
+    const shortage = { ...first, retryAtMs: this.#nowMs + RETRY_MS, wholeFromMs: Infinity };
+    byCluster.set(cause.cluster, shortage);
+    return shortage;
+  }
+
+  /**
+   * Moves the time on, and returns whether any leaf takes series again. One with a range of five minutes that does so at
+   * 12:02 is whole from 12:07.
+   *
+   * @param newestMs the time of the newest sample so far, which may have been refused
+   */
+  pass(nowMs: number, newestMs: number): boolean {
+    if (nowMs <= this.#nowMs) return false;
+    this.#nowMs = nowMs;
+    const refusedUntilMs = Math.max(nowMs, Math.min(newestMs, nowMs + MAX_AHEAD_MS));
+    let isRetried = false;
+    for (const [id, byCluster] of this.#byLeaf) {
+      for (const shortage of byCluster.values()) {
+        if (shortage.wholeFromMs + KEPT_MS < nowMs) byCluster.delete(shortage.cluster);
+        if (shortage.wholeFromMs !== Infinity || nowMs < shortage.retryAtMs) continue;
+        shortage.wholeFromMs = refusedUntilMs + windowInMemoryOf(shortage.leaf);
+        isRetried = true;
+      }
+      if (byCluster.size === 0) this.#byLeaf.delete(id);
+    }
+    return isRetried;
+  }
+}

@@ -1,0 +1,40 @@
+import { readFileSync } from 'node:fs';
+import { totalmem } from 'node:os';
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+
+/** The heap's limit includes the young generation, which holds no lasting state. */
+const YOUNG_BYTES = 48 * 1_048_576;
+const NEAR_SHARE = 0.8;
+
+/** Returns the limit of a heap's old generation. */
+export function oldHeapBytes(): number {
+  const options = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
+  const mebibytes = Number([...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/gu)].at(-1)?.[1] ?? 0);
+  return mebibytes > 0 ? mebibytes * 1_048_576 : getHeapStatistics().heap_size_limit - YOUNG_BYTES;
+}
+
+/** Returns the memory limit of the container, or else the memory of the machine. */
+export function containerBytes(): number {
+  const limitBytes = process.constrainedMemory();
+  return limitBytes > 0 ? Math.min(limitBytes, totalmem()) : totalmem();
+}
+
+/** Returns a function that tells whether the process, or this thread's heap, has little memory left. */
+export function nearLimitCheck(): () => boolean {
+  const nearHeapBytes = oldHeapBytes() * NEAR_SHARE;
+  const nearContainerBytes = containerBytes() * NEAR_SHARE;
+  return () => {
+    const spaces = getHeapSpaceStatistics().filter(({ space_name }) => !space_name.startsWith('new_'));
+    const heapBytes = spaces.reduce((sum, { space_used_size }) => sum + space_used_size, 0);
+    return heapBytes > nearHeapBytes || residentBytes() > nearContainerBytes;
+  };
+}
+
+/** Linux tells the pages of files apart, which it would drop before it killed the process. */
+function residentBytes(): number {
+  try {
+    return Number(/^RssAnon:\s*(\d+)/mu.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? 0) * 1024;
+  } catch {
+    return 0;
+  }
+}

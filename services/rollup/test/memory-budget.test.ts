@@ -1,0 +1,180 @@
+// The oracle is the same service on the same samples, with all the memory that it wants.
+import { afterEach, expect, test } from '@jest/globals';
+import type { SeriesInput } from '@tandem/remote-write';
+import { MemoryBudget } from '@tandem/runtime/memory';
+import { untilPasses } from '@tandem/testing';
+
+import { MINUTE, PARTITIONS, Pipeline, planOf, START_MS } from './pipeline.ts';
+
+const BUDGET_BYTES = 400_000;
+const ORDERS = 600;
+const BY_PATH = 'sum without (pod) (sum_over_time(requests[2m]))';
+
+let limited: Pipeline;
+let oracle: Pipeline;
+let budget: MemoryBudget;
+
+afterEach(() => Promise.all([limited.endAll(), oracle.endAll()]));
+
+/** Names that begin with a capital are alerts. */
+async function start(rules: Record<string, string>, isPerCluster = false): Promise<void> {
+  const written = Object.entries(rules).map(([name, expr]) => ({
+    [/^[A-Z]/u.test(name) ? 'alert' : 'record']: name,
+    expr,
+  }));
+  limited = new Pipeline({ groups: [] });
+  oracle = new Pipeline({ groups: [] });
+  budget = new MemoryBudget(BUDGET_BYTES);
+  limited.budget = budget;
+  for (const pipeline of [limited, oracle]) {
+    pipeline.groups = planOf({ groups: [{ name: 'g', rules: written }] }, undefined, isPerCluster ? 'g' : undefined);
+    await pipeline.startInstance();
+  }
+}
+
+function seriesOf(cluster: string, paths: readonly string[], minute: number): readonly SeriesInput[] {
+  return paths.map((path) => ({
+    labels: Object.entries({ __name__: 'requests', cluster, path, pod: 'web' }).map(([name, value]) => ({
+      name,
+      value,
+    })),
+    samples: [{ timestampMs: START_MS + minute * MINUTE - 1000, value: minute }],
+  }));
+}
+
+/** Both clusters send four pages every minute, and the shop also sends orders. */
+async function send(from: number, to: number, orders = 0): Promise<void> {
+  const pages = ['/a', '/b', '/c', '/d'];
+  const ids = Array.from({ length: orders }, (_, id) => `/orders/${from}-${id}`);
+  for (const pipeline of [limited, oracle]) {
+    for (let minute = from; minute <= to; minute++) {
+      pipeline.nowMs = START_MS + minute * MINUTE - 1000;
+      await pipeline.write(0, seriesOf('shop', [...pages, ...ids], minute), 'anonymous', 'shop');
+      await pipeline.write(0, seriesOf('calm', pages, minute), 'anonymous', 'calm');
+      for (let at = 0; at < PARTITIONS; at++) await pipeline.watermark(at, START_MS + minute * MINUTE);
+    }
+    await pipeline.untilRecorded(START_MS + to * MINUTE);
+  }
+}
+
+/** Checks that the oracle has each sample and stale marker too. */
+function expectNothingWrong(): void {
+  const right = oracle.recorded();
+  expect([...limited.recorded()].filter(([key, values]) => values.join() !== right.get(key)?.join())).toEqual([]);
+}
+
+/** Returns the minutes in which matching samples of the oracle are missing. */
+function gapsIn(series: RegExp): readonly number[] {
+  const got = limited.recorded();
+  const missing = [...oracle.recorded()].filter(
+    ([key, [value]]) => series.test(key) && value !== 'stale' && !got.has(key),
+  );
+  return [...new Set(missing.map(([key]) => parseInt(key, 10)))].sort((a, b) => a - b);
+}
+
+function expectNamed(...names: readonly string[]): Promise<void> {
+  return untilPasses('the report', async () => {
+    const [shown = []] = (await limited.metrics.read(['tandem_memory_over_budget'])).values();
+    const expected = names.map((name) => ({ kind: 'rule', name, tenant: 'anonymous', cluster: 'shop', label: 'path' }));
+    expect(shown.map(({ labels }) => labels)).toEqual(expected);
+    const rules = limited.reports.flat().flatMap((group) => group.rules);
+    const failing = rules.filter(({ lastError }) => lastError?.includes('exceeded the memory budget'));
+    expect(failing.map(({ name }) => name)).toEqual(names);
+  });
+}
+
+test('a rule for each cluster fails in the exploding one alone, is named, and returns by itself', async () => {
+  await start({ paths: BY_PATH, total: 'sum(requests)' }, true);
+  await send(0, 3);
+  await send(4, 5, ORDERS);
+  await expectNamed('paths');
+  expect(budget.usedBytes).toBeLessThan(BUDGET_BYTES);
+  await send(6, 13);
+  await expectNamed();
+  expectNothingWrong();
+  expect(gapsIn(/calm|total/u)).toEqual([]);
+  expect(gapsIn(/shop/u)).toEqual([4, 5, 6, 7]);
+  await untilPasses('the memory to come back', () => expect(budget.usedBytes).toBeLessThan(BUDGET_BYTES / 10));
+});
+
+test('a rule over all clusters records no sum that lacks one, in any partition and across a restart', async () => {
+  await start({ paths: 'sum by (path) (sum_over_time(requests[2m]))' });
+  await send(0, 3);
+  await send(4, 5, ORDERS);
+  await limited.endInstance('killed');
+  await limited.startInstance();
+  await send(6, 6, ORDERS);
+  await expectNamed('paths');
+  await send(7, 13);
+  expectNothingWrong();
+  expect(gapsIn(/paths/u)).toContain(4);
+  expect(gapsIn(/paths/u)).not.toContain(13);
+});
+
+test.each([true, false])(
+  'its readers fail with it, and no alert resolves (for each cluster: %s)',
+  async (isPerCluster) => {
+    const rules = {
+      paths: BY_PATH,
+      smooth: 'sum(sum_over_time(paths[3m]))',
+      steps: `sum_over_time(count(${BY_PATH})[3m:1m])`,
+      Direct: 'count(paths) > 0',
+      Indirect: 'smooth > 0',
+    };
+    await start(rules, isPerCluster);
+    await send(0, 3);
+    await send(4, 11, ORDERS);
+    await expectNamed(...Object.keys(rules));
+    await send(12, 25);
+    await expectNamed();
+    expectNothingWrong();
+    expect(gapsIn(/./u)).not.toContain(25);
+  },
+);
+
+test('a range over recorded series gives way when their churn fills the history', async () => {
+  await start({ paths: 'sum_over_time(requests[1m])', peak: 'max(max_over_time(paths[6m]))' }, true);
+  await send(0, 3);
+  for (let minute = 4; minute < 10; minute++) await send(minute, minute, ORDERS / 8);
+  await send(10, 20);
+  expectNothingWrong();
+  expect(gapsIn(/calm|paths/u)).toEqual([]);
+  expect(gapsIn(/peak/u)).not.toEqual([]);
+  expect(gapsIn(/peak/u)).not.toContain(20);
+});
+
+test('a long window keeps the past of the series from before the explosion', async () => {
+  await start({ paths: 'sum_over_time(requests[1d])' });
+  await send(0, 15);
+  await send(16, 17, ORDERS);
+  await expectNamed('paths');
+  await send(18, 82);
+  expectNothingWrong();
+  expect(gapsIn(/path \/a/u)).not.toContain(82);
+});
+
+test('the past of a new long window is not read beyond the budget, and the other rules go on', async () => {
+  await start({ total: 'sum(requests)' });
+  await send(0, 2);
+  await send(3, 3, ORDERS);
+  await send(4, 70);
+  const rules = [{ record: 'day', expr: 'sum_over_time(requests[1d])' }];
+  await limited.endInstance('stopped');
+  limited.groups = [...limited.groups, ...planOf({ groups: [{ name: 'new', rules }] })];
+  await limited.startInstance();
+  await send(71, 74);
+  await untilPasses('the fill to fail', async () => {
+    expect(await limited.metrics.render()).toContain('tandem_task_failures_total{task="past of new rules"}');
+  });
+  expectNothingWrong();
+  expect(gapsIn(/total/u)).toEqual([]);
+});
+
+test('a rule goes on while another part of the process has the larger consumer', async () => {
+  await start({ paths: BY_PATH });
+  const other = budget.open();
+  other.hold(BUDGET_BYTES, BUDGET_BYTES);
+  await send(0, 3);
+  expect(gapsIn(/./u)).toEqual([]);
+  expect(other.mustGiveWay()).toBe(true);
+});
