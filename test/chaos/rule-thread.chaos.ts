@@ -5,25 +5,25 @@ import { expect, test } from '@jest/globals';
 import { launchTandem, tempDir, untilPasses } from '@tandem/testing';
 
 import { bodyOf, post } from '../harness/load/write-request.ts';
+import { metric, readiness } from '../harness/stage/tandem-api.ts';
 
 const RULES = { groups: [{ name: 'g', interval: '1s', rules: [{ record: 'seen:count', expr: 'count(seen)' }] }] };
 const CONFIG = 'stream: { partitions: 1 }\ndedup: { watermark_delay: 10s }\nrollup: { rule_files: [rules.yml] }';
-/** Loaded before Tandem, this ends the thread of the rules at a signal, and no other. */
+/** Loaded before Tandem, this fills the heap of the thread of the rules at a signal, and no other. */
 const SABOTEUR = `
-const threads = require('node:worker_threads');
-threads.Worker = class extends threads.Worker {
-  constructor(file, options) {
-    super(file, options);
-    if (String(file).includes('rollup-worker')) process.on('SIGUSR2', () => this.terminate());
-  }
+const { BroadcastChannel, isMainThread } = require('node:worker_threads');
+const channel = new BroadcastChannel('saboteur');
+if (isMainThread) process.on('SIGUSR2', () => channel.postMessage('now'));
+channel.onmessage = () => {
+  for (let list; process.argv[1].includes('rollup-worker'); ) list = new Array(50_000).fill(list);
 };
-require('node:module').syncBuiltinESMExports();`;
+channel.unref();`;
 
-test('when the thread of the rules dies, the process says so and exits, and a restart goes on', async () => {
+test('when the thread of the rules runs out of memory, another goes on with half the budget', async () => {
   const dir = tempDir('rule-thread');
   writeFileSync(join(dir.path, 'rules.yml'), JSON.stringify(RULES));
   writeFileSync(join(dir.path, 'saboteur.cjs'), SABOTEUR);
-  const env = { NODE_OPTIONS: `--require=${join(dir.path, 'saboteur.cjs')}` };
+  const env = { NODE_OPTIONS: `--max-old-space-size=96 --require=${join(dir.path, 'saboteur.cjs')}` };
   const tandem = await launchTandem({ command: 'up', dir: dir.path, config: CONFIG, env });
   const untilRecordedAfter = (timeMs: number): Promise<void> =>
     untilPasses('a new result', async () => {
@@ -34,10 +34,14 @@ test('when the thread of the rules dies, the process says so and exits, and a re
   try {
     await untilRecordedAfter(0);
     tandem.process.signal('SIGUSR2');
-    expect(await tandem.process.exited).toEqual({ code: 1, signal: null });
-    expect(tandem.process.output.tail()).toContain('cannot evaluate rules: their thread has ended');
-    await tandem.process.restart();
+    await untilPasses('the death to be told', () => {
+      expect(tandem.process.output.text).toMatch(/cannot evaluate rules: their thread has ended.*out of memory/u);
+    });
+    expect((await readiness(tandem.url)).status).toBe(200);
     await untilRecordedAfter(Date.now());
+    expect(await metric(tandem.url, 'tandem_memory_budget_bytes')).toBe(24 * 1_048_576);
+    expect(await metric(tandem.url, 'tandem_rollup_claimed_partitions')).toBe(2);
+    expect(await tandem.stop()).toEqual({ code: 0, signal: null });
   } finally {
     await tandem.stop();
     await dir.remove();

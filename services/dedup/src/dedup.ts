@@ -3,6 +3,7 @@ import type { Claim, ConsumerGroups, Log, Membership } from '@tandem/log';
 import { type SettingsScope, unescapeSegment } from '@tandem/records';
 import { classify } from '@tandem/runtime/errors';
 import { type Component, Supervisor } from '@tandem/runtime/lifecycle';
+import type { MemoryBudget } from '@tandem/runtime/memory';
 import { type Metrics, throttleLogger } from '@tandem/runtime/telemetry';
 
 import { ClusterLimit } from './clusters/cluster-limit.ts';
@@ -33,6 +34,8 @@ export interface DedupOptions extends Omit<InstanceContext, 'reader' | 'appender
   /** Takes the log's place for joining groups. */
   readonly groups?: Pick<ConsumerGroups, 'join'> | undefined;
   readonly leases: LeaseStore;
+  /** The budget of the process, in which the merges' reserve counts. */
+  readonly memory?: MemoryBudget | undefined;
   readonly settings: DedupSettings;
   /** By default the settings count as read now, and thus as newer than those of other instances. */
   readonly settingsRead?: SettingsRead | undefined;
@@ -111,7 +114,7 @@ export class DedupService implements Component {
       appender: log,
       logger,
       metrics,
-      budget: new MergeBudget(settings.mergeLimits),
+      budget: new MergeBudget(settings.mergeLimits, options.memory),
     };
     const renewAfterMs = updateTimeoutMs + updateTimeoutJitterMs;
     const lease = { store: options.leases, owner: options.instance, ttlMs: settings.leaseTtlMs, renewAfterMs };

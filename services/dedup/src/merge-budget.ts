@@ -1,3 +1,5 @@
+import type { MemoryAccount, MemoryBudget } from '@tandem/runtime/memory';
+
 import type { MergeLimits } from './settings/settings.ts';
 
 /** With scrapes every 15 s, the table looks at about ten samples of a series, which fit into a stream's share. */
@@ -8,6 +10,9 @@ export const MERGE_LIMITS: MergeLimits = {
   tickSamples: 20_000,
 };
 
+/** In a small process the loans count only up to this share of its budget, or a failover would stop every rule. */
+const MAX_PROCESS_SHARE = 1 / 8;
+
 /** A stream's part of the budget. It ends with the claim on the stream's partition. */
 export interface Borrower {
   readonly signal: AbortSignal;
@@ -16,12 +21,18 @@ export interface Borrower {
 /**
  * The memory for the samples that the merges of one thread hold. Each stream has a share by its number of series, which
  * no other can take. Beyond that it borrows from a common reserve, as short intervals and backlogs require.
+ * The loans count in the budget of the process. They are bounded and samples come first, so others give way to them.
  */
 export class MergeBudget {
   readonly limits: MergeLimits;
   readonly #loans = new Map<Borrower, number>();
+  readonly #account: MemoryAccount | undefined;
+  readonly #memory: MemoryBudget | undefined;
+  readonly #watched = new WeakSet<AbortSignal>();
 
-  constructor(limits = MERGE_LIMITS) {
+  constructor(limits = MERGE_LIMITS, memory?: MemoryBudget) {
+    this.#account = memory?.open();
+    this.#memory = memory;
     this.limits = limits;
   }
 
@@ -42,6 +53,17 @@ export class MergeBudget {
   /** Notes how much a stream holds beyond its share. */
   lend(borrower: Borrower, bytes: number): void {
     if (bytes > 0) this.#loans.set(borrower, bytes);
-    else this.#loans.delete(borrower);
+    else if (!this.#loans.delete(borrower)) return;
+    const { signal } = borrower;
+    if (!this.#watched.has(signal)) signal.addEventListener('abort', () => this.#publish(), { once: true });
+    this.#watched.add(signal);
+    this.#publish();
+  }
+
+  #publish(): void {
+    let bytes = 0;
+    for (const [{ signal }, loanBytes] of this.#loans) if (!signal.aborted) bytes += loanBytes;
+    const { offHeapWeight = 1, limitBytes = Infinity } = this.#memory ?? {};
+    this.#account?.hold(Math.min(bytes * offHeapWeight, limitBytes * MAX_PROCESS_SHARE), 0);
   }
 }

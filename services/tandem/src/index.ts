@@ -10,6 +10,7 @@ export { createProgram, MOST_USED } from './program.ts';
 export { tandemSchema } from './setup/config/schema.ts';
 export { ENCODING_METRICS } from './process/pipeline/encoding-switch.ts';
 export { THREAD_METRICS } from './process/partitions/partition-threads.ts';
+export { MEMORY_METRICS } from './process/threads/memory-watch.ts';
 export { BODY_METRICS } from './setup/log/body-passes.ts';
 export { LOG_METRICS } from './setup/log/health.ts';
 export { SPACE_METRICS } from './setup/log/space.ts';

@@ -124,13 +124,16 @@ test('a reload reaches the threads', async () => {
   }
 });
 
-test('when a thread dies the process says so and exits, and neither that nor kill -9 loses a sample', async () => {
+test('when a thread dies the process says so and starts another, and neither that nor kill -9 loses a sample', async () => {
   await start(3);
   await scrape();
   tandem.process.signal('SIGUSR2');
-  expect(await tandem.process.exited).toEqual({ code: 1, signal: null });
-  expect(tandem.process.output.tail()).toMatch(/cannot deduplicate or forward: thread \d has failed/u);
-  await tandem.process.restart();
+  await untilPasses('both threads to be replaced', async () => {
+    expect(await metric(tandem.url, 'tandem_task_failures_total', { task: 'thread of samples' })).toBe(2);
+  });
+  await scrape();
+  await until(() => CLUSTERS.every((cluster) => storedMs(cluster).at(-1) === sentMs.at(-1)), { what: 'new samples' });
+  expect(tandem.process.output.text).toMatch(/cannot deduplicate or forward: thread \d has failed/u);
   await scrape();
   await tandem.process.kill();
   await tandem.process.restart();

@@ -78,6 +78,7 @@ export async function dedupParts(options: PartitionOptions): Promise<DedupParts>
     isReceiving,
     topics: dedupTopics(config.stream.kafka.topic_prefix),
     settings: dedupSettings(config),
+    memory: processBudget(),
     logger: logger.child({ component: 'dedup' }),
     clock: SYSTEM_CLOCK,
     now: Date.now,

@@ -70,8 +70,7 @@ export class PartitionThread {
     this.#thread = new Thread({
       entry: 'partition-worker.js',
       failure: `cannot deduplicate or forward: thread ${setup.number} has failed`,
-      // A thread that could not even be loaded only fails to start.
-      isVital: () => this.#isCreated && this.#stopped === undefined,
+      isVital: () => false,
     });
     const { bridge } = this.#thread;
     bridge.offer(host);
@@ -83,6 +82,16 @@ export class PartitionThread {
       this.state = await bridge.call('state');
       this.#unansweredLooks = 0;
     });
+  }
+
+  /** Whether its code could be loaded and set up. */
+  get isCreated(): boolean {
+    return this.#isCreated;
+  }
+
+  /** The error with which it has died, unless it was being stopped. */
+  get failure(): unknown {
+    return this.#stopped === undefined ? this.#thread.ended.reason : undefined;
   }
 
   /** Resolves once the thread has joined its groups. */
@@ -124,6 +133,7 @@ export class PartitionThread {
   }
 
   async #stop(): Promise<readonly string[]> {
+    if (this.#thread.ended.aborted) return [];
     try {
       const stopping = this.#created.then(() => this.#thread.bridge.call('stop'));
       const incomplete = await withTimeout(stopping, STOP_MS, () => ['its services']);

@@ -133,15 +133,12 @@ export class PartitionThreads implements Component {
     return threads > 1 && this.#options.services.includes('ingest');
   }
 
-  #create(): PartitionThread {
+  #create(index = this.#threads.length): PartitionThread {
     const { services, instance, version, isReceiving, book, config: initial } = this.#options;
     const config = toCloneable(this.#config);
     const read = { version, config, withRollups: forwardsRollups(initial), settingsRead: this.#options.settingsRead() };
-    const thread = new PartitionThread(
-      { number: this.#threads.length + 2, services, instance, ...read },
-      { isReceiving, book },
-    );
-    this.#threads.push(thread);
+    const thread = new PartitionThread({ number: index + 2, services, instance, ...read }, { isReceiving, book });
+    this.#threads[index] = thread;
     return thread;
   }
 
@@ -150,6 +147,8 @@ export class PartitionThreads implements Component {
     const { stream } = this.#config;
     const count = new ThreadCount(Math.min(usableCores(), stream.partitions + Number(this.#leavesPartitions(2))));
     const meter = new DelayMeter(this.#options.metrics);
+    const problem = 'a thread has died, and is started again';
+    const onDeath = new Supervisor(this.#options).watch({ name: 'thread of samples', problem, signal, isVital: true });
     for (let before = this.#usage(); !signal.aborted;) {
       await sleep(LOOK_MS, signal);
       await Promise.all(this.#threads.map((thread) => thread.look(MAX_UNANSWERED_LOOKS)));
@@ -158,6 +157,12 @@ export class PartitionThreads implements Component {
       before = usage;
       this.#busy = load.busy;
       if (this.#changing !== undefined) continue;
+      const dead = this.#threads.find(({ failure }) => failure !== undefined);
+      if (dead !== undefined) {
+        onDeath(dead.failure);
+        this.#changing = this.#replace(dead).finally(() => (this.#changing = undefined));
+        continue;
+      }
       const { threads: fixed } = this.#config.process;
       const delays = fixed === undefined && needsDelays(load) ? await meter.read() : meter.skip();
       if (this.#stopping.signal.aborted) return;
@@ -183,6 +188,24 @@ export class PartitionThreads implements Component {
     }
   }
 
+  /** Never rejects. If no successor can be set up, only a new process can take the partitions, so this one ends. */
+  async #replace(dead: PartitionThread): Promise<void> {
+    const last = await dead.metrics();
+    if (this.#stopping.signal.aborted) return;
+    this.#keepCounts(last);
+    const thread = this.#create(this.#threads.indexOf(dead));
+    await thread.start().catch((error: unknown) => {
+      if (this.#stopping.signal.aborted || (thread.isCreated && thread.failure !== undefined)) return;
+      process.nextTick(() => {
+        throw error;
+      });
+    });
+  }
+
+  #keepCounts(last: readonly MetricValues[]): void {
+    this.#retired = joinValues([...this.#retired, ...last.filter(({ type }) => type !== 'gauge')]);
+  }
+
   async #add(): Promise<void> {
     try {
       await this.#create().start();
@@ -203,8 +226,7 @@ export class PartitionThreads implements Component {
     try {
       await thread?.stop();
     } finally {
-      const counted = ((await thread?.metrics()) ?? []).filter(({ type }) => type !== 'gauge');
-      this.#retired = joinValues([...this.#retired, ...counted]);
+      this.#keepCounts((await thread?.metrics()) ?? []);
       this.#threads.pop();
     }
   }
@@ -219,6 +241,6 @@ interface Usage {
 
 function loadBetween(before: Usage, after: Usage, isMainPaused: boolean): Load {
   const elapsedMs = after.atMs - before.atMs;
-  const busy = after.busyMs.map((ms, index) => Math.min(1, (ms - (before.busyMs[index] ?? 0)) / elapsedMs));
+  const busy = after.busyMs.map((ms, index) => Math.min(1, Math.max(0, ms - (before.busyMs[index] ?? 0)) / elapsedMs));
   return { busy, holders: busy.length - Number(isMainPaused), cores: (after.cpuMs - before.cpuMs) / elapsedMs };
 }

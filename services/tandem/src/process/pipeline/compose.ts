@@ -4,7 +4,9 @@ import { InstanceReader } from '@tandem/admin/status/instance-reader';
 import type { Instances } from '@tandem/admin/status/instances';
 import { findingsInLog } from '@tandem/doctor/process';
 import { type LogLayout, topicName } from '@tandem/log';
+import { nearLimitCheck, processBudget } from '@tandem/runtime/memory';
 import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
+import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 import { followSpread, layoutWatch } from '@tandem/topics/setup';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
@@ -17,6 +19,7 @@ import { securityOf } from '../../setup/security.ts';
 import { assembleProcess, type ProcessCore, type ProcessParts, type TandemProcess } from '../assemble.ts';
 import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
+import { MemoryWatch } from '../threads/memory-watch.ts';
 import { consoleRedirect } from './console-redirect.ts';
 import { EncodingSwitch } from './encoding-switch.ts';
 import { acceptingConfig, configReloads } from './file-reloads.ts';
@@ -131,6 +134,15 @@ async function pipelineParts(
       logger: logger.child({ component: 'findings' }),
     },
   );
+  const memory = new MemoryWatch({
+    budget: processBudget(),
+    folder: config.storage.path,
+    services: options.services,
+    isNearLimit: nearLimitCheck(),
+    logger: logger.child({ component: 'process' }),
+    metrics,
+    clock: SYSTEM_CLOCK,
+  });
   const toConsole = options.services.includes('rollup') ? [consoleRedirect(context.instances)] : [];
   const ofConsole = options.console?.(context) ?? toConsole;
   // The alerts API, whose routes take any method, accepts only JSON and has its own rules for other origins.
@@ -153,6 +165,7 @@ async function pipelineParts(
     beforeServer: built.beforeServer,
     failOpen: built.failOpen,
     components: [
+      memory,
       ...(watch === undefined ? [] : [watch]),
       ...built.components,
       encoding,

@@ -12,7 +12,7 @@ import { WindowsRoom } from '../../setup/log/space.ts';
 import { behindGate, logGate } from '../../setup/log/stream-gate.ts';
 import { hasStoredWindows, requireWindowTopics } from '../../setup/log/window-topics.ts';
 import { logRefusal } from '../refused-files.ts';
-import { RollupThread } from '../rollup-thread/rollup-thread.ts';
+import { RestartingRollup } from '../rollup-thread/restarting-rollup.ts';
 import { createNotifier } from './notifier.ts';
 import { type PlannedVersion, planRules } from './plan-rules.ts';
 import type { Reception } from './reception.ts';
@@ -35,7 +35,7 @@ export function createRollupParts(
   const prefix = config.stream.kafka.topic_prefix;
   const common = { log, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
   const room = new WindowsRoom(prefix);
-  const rollup = new RollupThread({
+  const rollup = new RestartingRollup({
     ...common,
     groupPrefix: prefix,
     settings,

@@ -3,10 +3,10 @@ import { ROLLUP_METRICS, type RollupOptions } from '@tandem/rollup';
 import type { StoreSource } from '@tandem/rollup/setup';
 import type { GroupReport } from '@tandem/rollup/status';
 import type { RuleConfig } from '@tandem/rule-sources/config';
-import type { Component } from '@tandem/runtime/lifecycle';
 import type { Metrics } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
+import { VERSION } from '../../version.ts';
 import { Thread } from '../threads/thread.ts';
 import { lendLog, type LogBorrower, type LogOwner } from './shared-log.ts';
 import { lendTelemetry, type TelemetryOwner } from './shared-telemetry.ts';
@@ -49,7 +49,7 @@ export interface RollupHost extends LogOwner, TelemetryOwner, Questions {}
 
 /** What the thread offers. */
 export interface RollupWorker {
-  readonly create: (options: FixedOptions) => void;
+  readonly create: (options: FixedOptions, version: string) => void;
   readonly resetRules: (source: RuleSource) => void;
   readonly replaceRules: (source: RuleSource) => void;
   readonly loadParts: () => Promise<void>;
@@ -61,7 +61,7 @@ export interface RollupWorker {
   readonly collect: () => Promise<void>;
 }
 
-interface RollupThreadOptions extends FixedOptions, Questions, Pick<RollupOptions, 'log' | 'logger'> {
+export interface RollupThreadOptions extends FixedOptions, Questions, Pick<RollupOptions, 'log' | 'logger'> {
   readonly metrics: Metrics;
   /** It is called at the start, when the gate has loaded the layout. */
   readonly layout: () => Layout;
@@ -71,16 +71,20 @@ interface RollupThreadOptions extends FixedOptions, Questions, Pick<RollupOption
  * Runs rollup in a thread with a heap of its own. Neither an evaluation nor the collection of its garbage then delays
  * the rest of the process.
  */
-export class RollupThread implements Component {
-  readonly name = 'rollup';
+export class RollupThread {
+  #isCreated = false;
   readonly #options: RollupThreadOptions;
   readonly #thread = new Thread<RollupWorker & LogBorrower>({
     entry: 'rollup-worker.js',
     failure: 'cannot evaluate rules: their thread has ended',
-    isVital: () => true,
+    // If a thread cannot even be loaded, neither could its successor.
+    isVital: () => !this.#isCreated,
     resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MEGABYTES },
   });
   readonly #bridge = this.#thread.bridge;
+  /** Aborts when it has stopped, or with the error when it has died. */
+  readonly ended = this.#thread.ended;
+  readonly collect = this.#asking(() => this.#bridge.call('collect'), undefined);
   readonly readiness = this.#asking(() => this.#bridge.call('readiness'), 'the rules are being loaded');
   readonly report = this.#asking(() => this.#bridge.call('report'), []);
 
@@ -88,11 +92,13 @@ export class RollupThread implements Component {
     const { log, logger, metrics, settings, groupPrefix, isReceiving, areWindowsOverfull } = options;
     this.#options = options;
     lendLog(log, this.#bridge, this.#thread.ended);
-    lendTelemetry(logger, metrics, this.#bridge);
+    this.ended.addEventListener('abort', lendTelemetry(logger, metrics, this.#bridge));
     this.#bridge.offer({ isReceiving, areWindowsOverfull });
-    metrics.beforeRead(this.#asking(() => this.#bridge.call('collect'), undefined));
     this.#thread.keepsProcessAlive(false);
-    this.#bridge.tell('create', { settings, groupPrefix });
+    this.#bridge.call('create', { settings, groupPrefix }, VERSION).then(
+      () => (this.#isCreated = true),
+      (error: unknown) => this.#thread.fail(new Error('it cannot be set up', { cause: error })),
+    );
   }
 
   /** Sets the rules before any have run. */
@@ -122,7 +128,7 @@ export class RollupThread implements Component {
 
   async stop(): Promise<void> {
     try {
-      await this.#bridge.call('stop');
+      if (!this.ended.aborted) await this.#bridge.call('stop');
     } finally {
       await this.#thread.end('cannot reach the rules: they have stopped');
     }

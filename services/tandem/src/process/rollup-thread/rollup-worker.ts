@@ -3,6 +3,7 @@ import { setMaxListeners } from 'node:events';
 
 import { ActiveRules, createRollup, type RollupService, type SeriesLayout, type StoreFill } from '@tandem/rollup';
 import { readRules, SetPlanner } from '@tandem/rule-sources';
+import { processBudget } from '@tandem/runtime/memory';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { publishBodyPasses } from '../../setup/log/body-passes.ts';
@@ -34,7 +35,9 @@ function plan(source: RuleSource): ReturnType<typeof readRules> {
 }
 
 bridge.offer<RollupWorker>({
-  create: (options) => {
+  create: (options, version) => {
+    if (version !== VERSION)
+      throw new Error(`cannot start a thread: version ${VERSION} has been installed, so restart`);
     publishBodyPasses(metrics);
     const borrowed = { log: borrowLog(bridge), logger: borrowLogger(bridge), metrics };
     const isReceiving = (): Promise<boolean> => bridge.call('isReceiving');
@@ -49,7 +52,14 @@ bridge.offer<RollupWorker>({
       ]);
       return storeFillOf(source, { ...common, labelsOf: labelsOfTenants(source.labels), version: VERSION });
     };
-    service = createRollup({ ...common, isReceiving, areWindowsOverfull, storeFill, now: Date.now });
+    service = createRollup({
+      ...common,
+      isReceiving,
+      areWindowsOverfull,
+      storeFill,
+      budget: processBudget(),
+      now: Date.now,
+    });
   },
   resetRules: (source) => rules.reset(plan(source)),
   replaceRules: (source) => void rules.replace(plan(source)),

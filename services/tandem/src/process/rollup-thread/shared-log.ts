@@ -72,7 +72,7 @@ function pack<Record extends Bytes>(records: readonly Record[]): Packed<Record> 
   };
 }
 
-/** Serves a log to another thread. Its reads end when `signal` aborts. */
+/** Serves a log to another thread. Its reads and memberships end when `signal` aborts. */
 export function lendLog(log: SharedLog, bridge: Bridge<LogBorrower>, signal: AbortSignal): void {
   const reads = new Map<number, { readonly batches: AsyncIterator<RecordBatch>; readonly ending: AbortController }>();
   const memberships = new Map<number, Membership>();
@@ -85,7 +85,17 @@ export function lendLog(log: SharedLog, bridge: Bridge<LogBorrower>, signal: Abo
     read?.ending.abort();
     read?.batches.return?.().catch(() => undefined);
   };
-  signal.addEventListener('abort', () => [...reads.keys()].forEach(endRead), { once: true });
+  const leave = async (member: number): Promise<void> => {
+    const membership = memberships.get(member);
+    memberships.delete(member);
+    await membership?.leave();
+  };
+  const endAll = (): void => {
+    for (const id of reads.keys()) endRead(id);
+    // A member that cannot say goodbye loses its partitions when its session ends.
+    for (const member of memberships.keys()) leave(member).catch(() => undefined);
+  };
+  signal.addEventListener('abort', endAll, { once: true });
   const runClaim = async (member: number, claim: Claim): Promise<void> => {
     if (claim.signal.aborted) return;
     const id = nextClaim++;
@@ -121,8 +131,9 @@ export function lendLog(log: SharedLog, bridge: Bridge<LogBorrower>, signal: Abo
     join: async (member, request) => {
       const onError = (error: unknown): void => bridge.tell('interrupted', member, sentError(error));
       memberships.set(member, await log.join({ ...request, onClaim: (claim) => runClaim(member, claim), onError }));
+      if (signal.aborted) endAll();
     },
-    leave: async (member) => memberships.get(member)?.leave(),
+    leave,
     commit: (id, next, { records, moved }, progress) => {
       const commit = async (): Promise<void> => {
         const claim = claims.get(id);

@@ -35,13 +35,16 @@ export interface TelemetryOwner {
   readonly change: (changes: readonly Change[]) => void;
 }
 
-export function lendTelemetry(logger: Logger, metrics: Metrics, bridge: Pick<Bridge<never>, 'offer'>): void {
+/** Returns a function that removes the thread's gauges, which say nothing once it has died. */
+export function lendTelemetry(logger: Logger, metrics: Metrics, bridge: Pick<Bridge<never>, 'offer'>): () => void {
+  const gauges = new Map<string, Map<string, Labels>>();
   const instruments = new Map<string, SharedInstrument>();
   bridge.offer<TelemetryOwner>({
     log: (level, fields, error, message) =>
       logger[level](error === undefined ? fields : { ...fields, error: receivedError(error) }, message),
     define: (definition) => {
       instruments.set(definition.name, metrics.instruments({ definition }).definition);
+      if (definition.type === 'gauge') gauges.set(definition.name, new Map());
     },
     change: (changes) => {
       for (const { metric, labels, isRemoved, value, increase } of changes) {
@@ -49,9 +52,18 @@ export function lendTelemetry(logger: Logger, metrics: Metrics, bridge: Pick<Bri
         if (isRemoved === true) instrument?.remove(labels);
         if (value !== undefined) instrument?.set(labels, value);
         if (increase !== undefined) instrument?.inc(labels, increase);
+        if ((value ?? increase) === undefined) gauges.get(metric)?.delete(JSON.stringify(labels));
+        else gauges.get(metric)?.set(JSON.stringify(labels), labels);
       }
     },
   });
+  return () => {
+    for (const [metric, series] of gauges) {
+      // The time of a last success stays true, and shows for how long nothing has followed it.
+      if (metric.endsWith('_timestamp_seconds')) continue;
+      for (const labels of series.values()) instruments.get(metric)?.remove(labels);
+    }
+  };
 }
 
 export function borrowLogger(bridge: Bridge<TelemetryOwner>): Logger {

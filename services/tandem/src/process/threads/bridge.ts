@@ -80,6 +80,8 @@ export class Bridge<Remote extends Methods<Remote>> {
   }
 
   async #take(message: Message): Promise<void> {
+    // The last messages of a dead thread must not begin what nobody would end.
+    if (this.#closed !== undefined) return;
     if (!('method' in message)) {
       const call = this.#waiting.get(message.id);
       this.#waiting.delete(message.id);

@@ -1,5 +1,6 @@
 import { type ResourceLimits, Worker } from 'node:worker_threads';
 
+import { processBudget, releaseThreadMemory } from '@tandem/runtime/memory';
 import { withTimeout } from '@tandem/runtime/time';
 
 import { Bridge, type Methods } from './bridge.ts';
@@ -36,13 +37,23 @@ export class Thread<Remote extends Methods<Remote>> {
     const { entry, resourceLimits = {} } = options;
     const bundle = new URL('../../../dist/bundle/', import.meta.url);
     this.#options = options;
+    // A thread shares the budget only if that exists before it.
+    const budget = processBudget();
     this.#worker = new Worker(new URL(entry, bundle), { execArgv: [], resourceLimits });
     this.bridge = new Bridge(this.#worker);
-    this.#worker.on('error', (error) => this.fail(error));
-    this.#worker.on('exit', (code) => this.fail(new Error(`it has exited with code ${code}`)));
+    const { threadId } = this.#worker;
+    this.#worker.on('error', (error: NodeJS.ErrnoException) => {
+      // Its successor reads the same input, and must give way sooner.
+      if (error.code === 'ERR_WORKER_OUT_OF_MEMORY') budget.halvings++;
+      this.fail(error);
+    });
+    this.#worker.on('exit', (code) => {
+      releaseThreadMemory(threadId);
+      this.fail(new Error(`it has exited with code ${code}`));
+    });
   }
 
-  /** Aborts when the thread has failed, or is being ended. */
+  /** Aborts when the thread is being ended, or with the error when it has failed. */
   get ended(): AbortSignal {
     return this.#ended.signal;
   }
@@ -85,8 +96,9 @@ export class Thread<Remote extends Methods<Remote>> {
   /** @throws {Error} if the thread is vital */
   fail(cause: Error): void {
     if (this.ended.aborted) return;
-    this.#ended.abort();
     const error = new Error(this.#options.failure, { cause });
+    this.#ended.abort(error);
+    void this.#worker.terminate();
     this.bridge.close(error);
     if (this.#options.isVital()) throw Object.assign(error, { stack: cause.stack });
   }

@@ -1,0 +1,54 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { MemoryBudget } from '@tandem/runtime/memory';
+import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { tempDir, type TempDir } from '@tandem/testing';
+
+import { MemoryWatch } from '../../../src/process/threads/memory-watch.ts';
+
+let dir: TempDir;
+beforeEach(() => {
+  dir = tempDir('memory-watch');
+});
+afterEach(() => dir.remove());
+
+/** A run that is not stopped counts as killed. */
+async function start(limitBytes = 1000) {
+  const budget = new MemoryBudget(limitBytes);
+  const warnings: string[] = [];
+  const state = { nowMs: 0, isNear: false, look: (): void => undefined };
+  const schedule = (look: () => void): (() => void) => {
+    state.look = look;
+    return () => undefined;
+  };
+  const watch = new MemoryWatch({
+    budget,
+    folder: dir.path,
+    services: ['rollup'],
+    isNearLimit: () => state.isNear,
+    logger: { ...NO_LOGGER, warn: (_fields, message) => void warnings.push(message) },
+    metrics: createMetrics({ version: 'test', processMetrics: false }),
+    clock: { now: () => state.nowMs, schedule },
+  });
+  await watch.start();
+  return { budget, warnings, watch, look: (change: Partial<typeof state>) => Object.assign(state, change).look() };
+}
+
+test('each death near the limit halves the budget of the next start, and each calm hour doubles it', async () => {
+  (await start()).look({ isNear: true });
+  (await start()).look({ isNear: true });
+  const { budget, warnings, look } = await start();
+  expect(warnings).toEqual([expect.stringContaining('short of memory')]);
+  const limits = [59, 60, 119, 120, 180].map((minutes) => {
+    look({ nowMs: minutes * 60_000 });
+    return budget.limitBytes;
+  });
+  expect(limits).toEqual([250, 500, 500, 1000, 1000]);
+});
+
+test.each(['a stop', 'a recovery', 'a higher limit'])('the next start has its whole budget after %s', async (event) => {
+  const first = await start(event === 'a higher limit' ? 500 : 1000);
+  first.look({ isNear: true });
+  if (event === 'a stop') await first.watch.stop();
+  if (event === 'a recovery') first.look({ isNear: false });
+  expect((await start()).budget.limitBytes).toBe(1000);
+});
