@@ -51,6 +51,21 @@ tests:
               summary: 'The task "layout" keeps failing at a.'
               runbook: docs/runbook.md#tandemtaskfailing
 
+  - name: TandemOverMemoryBudget
+    interval: 1m
+    input_series:
+      - series: tandem_memory_over_budget{instance="a",kind="rule",name="path:rate5m",cluster="shop",label="path"}
+        values: 1x5
+    alert_rule_test:
+      - { alertname: TandemOverMemoryBudget, eval_time: 0m, exp_alerts: [] }
+      - alertname: TandemOverMemoryBudget
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: critical, kind: rule, name: 'path:rate5m', cluster: shop, label: path }
+            exp_annotations:
+              summary: 'The rule path:rate5m has no memory for cluster "shop", where the label "path" has grown.'
+              runbook: docs/runbook.md#tandemovermemorybudget
+
   - name: TandemTopicsMisconfigured
     interval: 1m
     input_series:

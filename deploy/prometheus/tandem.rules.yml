@@ -29,6 +29,17 @@ groups:
           summary: 'The task "{{ $labels.task }}" keeps failing at {{ $labels.instance }}.'
           runbook: docs/runbook.md#tandemtaskfailing
 
+      - alert: TandemOverMemoryBudget
+        expr: |
+          max by (cluster, namespace, job, kind, name, tenant, exported_cluster, label) (tandem_memory_over_budget) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: >-
+            The {{ $labels.kind }} {{ $labels.name }} has no memory for cluster "{{ or $labels.exported_cluster
+            $labels.cluster }}", where the label "{{ $labels.label }}" has grown.
+          runbook: docs/runbook.md#tandemovermemorybudget
+
       - alert: TandemTopicsMisconfigured
         expr: max by (cluster, namespace, job) (tandem_log_harmful_topic_settings) > 0
         for: 10m

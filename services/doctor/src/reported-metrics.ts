@@ -51,6 +51,8 @@ export const REPORTED = [
   'tandem_rollup_incomplete_evaluations_total',
   'tandem_rollup_rule_evaluations_lost_total',
   'tandem_rollup_withheld_samples_total',
+  'tandem_memory_over_budget',
+  'tandem_memory_budget_halvings',
   'tandem_rollup_rule_set_broken',
   'tandem_rollup_selected_series',
   'tandem_rollup_selected_samples_total',

@@ -17,6 +17,7 @@ import { ROLLUP_METRICS } from '@tandem/rollup';
 import { RULE_SET_METRICS } from '@tandem/rule-sources';
 import { ERROR_CATALOGUE } from '@tandem/runtime/errors';
 import { RELOAD_METRICS, TASK_METRICS } from '@tandem/runtime/lifecycle';
+import { OVER_BUDGET_METRICS } from '@tandem/runtime/memory';
 import { SECRET_METRICS } from '@tandem/runtime/secret-files';
 import { SERVER_METRICS } from '@tandem/runtime/server';
 import { BUILD_METRICS, type MetricDefinitions } from '@tandem/runtime/telemetry';
@@ -36,6 +37,7 @@ import {
   routeName,
   REFUSED_FILE_METRICS,
   SPACE_METRICS,
+  MEMORY_METRICS,
   THREAD_METRICS,
 } from '@tandem/tandem';
 
@@ -56,6 +58,7 @@ function metricsPage(): Page {
     ['rollup', { ...ROLLUP_METRICS, ...RULE_SET_METRICS, ...NOTIFIER_METRICS }],
     ['forward', FORWARD_METRICS],
     ['dedup and forward', THREAD_METRICS],
+    ['the memory budget', MEMORY_METRICS, OVER_BUDGET_METRICS],
     [
       'alerts',
       INTAKE_METRICS,

@@ -14,6 +14,7 @@ import {
   rollbackFindings,
 } from './instances.ts';
 import { spaceFindings } from './log-space.ts';
+import { memoryFindings } from './memory.ts';
 import { metricFindings } from './metrics.ts';
 import { secretFindings } from './secrets.ts';
 import { slowBrokerFindings } from './slow-brokers.ts';
@@ -32,6 +33,7 @@ export function findingsOf(facts: Facts, flows: Flows = judgeFlows(facts)): BySu
     secrets: secretFindings(facts),
     flows: [ingest, dedup, ...targets, rollup].flatMap((judged) => judged?.findings ?? []),
     space: spaceFindings(config, instances),
+    memory: memoryFindings(facts),
     metrics: metricFindings(facts),
     brokers: slowBrokerFindings(facts),
     aggregates: aggregateFindings(facts),

@@ -17,8 +17,8 @@ import type { Labels } from './prometheus-api.ts';
 /** The series of these alerts do not exist until the log has failed. */
 export const OUTAGE_ALERTS = ['TandemLogUnavailable', 'TandemDedupPartitionFailing'];
 
-/** Its series exists only while a task is failing. */
-const TROUBLE_ALERTS = ['TandemTaskFailing'];
+/** Their series exist only during the trouble. */
+const TROUBLE_ALERTS = ['TandemOverMemoryBudget', 'TandemTaskFailing'];
 
 /** These series appear only after minutes. The tests of the audit and of the senders' verdicts move the clock for them. */
 const LATE_SELECTORS = [
