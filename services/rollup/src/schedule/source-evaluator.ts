@@ -1,5 +1,5 @@
 import type { GroupPartial, PartialsByLeaf } from '@tandem/promql/aggregate';
-import { indexOfFailures, RuleFailures, type SourceStage, TenantWindows } from '@tandem/rules/evaluate';
+import { dueLeaves, partialsOf, RuleFailures, type SourceStage, TenantWindows } from '@tandem/rules/evaluate';
 import {
   hasAlertingRules,
   hasLanePerCluster,
@@ -30,7 +30,6 @@ import { isAwaited } from './linked-groups.ts';
 import { type Evaluation, Schedule, type SourceProgress, type TickStep } from './schedule.ts';
 import type { LastSeen, SenderClock } from './sender-clock.ts';
 import { Senders } from './senders.ts';
-import { dueLeaves, partialsOf } from './step-partials.ts';
 import type { Wait } from './waits.ts';
 
 /** One source partition's partials for one step of a rule group. */
@@ -234,11 +233,13 @@ export class SourceEvaluator {
     const tenants = new Map<string, Map<number, readonly GroupPartial[]>>();
     for (const [tenant, stage] of this.windows.stages) {
       if (!isFor(group.group, tenant) || (isPerTenant && passIn(tenant, includes) === undefined)) continue;
-      const partials = partialsOf(step, leaves, { tenant, stage }, lastSeen.get(tenant) ?? new Map());
-      const isInStep = (cluster: string): boolean =>
-        passIn(group.laneScheme.laneOf(tenant, cluster), includes) !== undefined;
-      const marks = this.failures.marksOf(group, stage.shortages, timeMs, isInStep);
-      if (marks.length > 0) partials.set(indexOfFailures(group), marks);
+      const input = {
+        tenant,
+        stage,
+        failures: this.failures,
+        lastSeen: lastSeen.get(tenant) ?? new Map<string, LastSeen>(),
+      };
+      const partials = partialsOf(step, leaves, input);
       const isActive = isPerTenant && stage.hasBegun(timeMs) && stage.isActive(timeMs);
       if (partials.size > 0 || isActive) tenants.set(tenant, partials);
     }

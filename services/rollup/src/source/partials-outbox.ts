@@ -1,7 +1,6 @@
 import type { OutgoingRecord } from '@tandem/log';
-import type { GroupPartial } from '@tandem/promql/aggregate';
-import { indexOfFailures, partitionerOf } from '@tandem/rules/evaluate';
-import { type Leaf, primaryPartitionOf, sourceLeavesOf } from '@tandem/rules/groups';
+import { distribute } from '@tandem/rules/evaluate';
+import { primaryPartitionOf } from '@tandem/rules/groups';
 import { type Position, slowestOf } from '@tandem/rules/lanes';
 
 import type { Loss } from '../records/losses.ts';
@@ -56,11 +55,11 @@ export class PartialsOutbox {
     const { topic, partitions, ...step } = destination;
     const { position, since, isContinuation = false } = step;
     const isBetween = isContinuation && since === undefined && position !== undefined && slowestOf(position) < timeMs;
-    const encode = (tenants: Share, partition: number): Iterable<OutgoingRecord> =>
+    const encode = (tenants: SourceEvaluation['tenants'], partition: number): Iterable<OutgoingRecord> =>
       encodePartials(group.id, { timeMs, tenants, missing, ...step }, topic, partition);
     // Most merge partitions only learn where the source stands, and that record is the same for all of them.
     let withoutPartials: readonly OutgoingRecord[] | undefined;
-    for (const [partition, tenants] of distribute(evaluation, partitions).entries()) {
+    for (const [partition, tenants] of distribute(group, evaluation.tenants, partitions).entries()) {
       const isEmpty = tenants.size === 0 && (step.lost?.length ?? 0) === 0;
       if (isBetween && isEmpty && partition !== primaryPartitionOf(group, partitions)) continue;
       if (this.#bytes >= MAX_BYTES) await commit();
@@ -92,46 +91,4 @@ export class PartialsOutbox {
     this.#records.push(record);
     this.#bytes += record.value?.length ?? 0;
   }
-}
-
-type Share = Map<string, Map<number, readonly GroupPartial[]>>;
-
-/** Returns each merge partition's partials, by tenant and leaf. */
-function distribute({ group, tenants }: SourceEvaluation, partitions: number): readonly Share[] {
-  const shares = Array.from({ length: partitions }, (): Share => new Map());
-  const primary = primaryPartitionOf(group, partitions);
-  const leaves = sourceLeavesOf(group);
-  const ofFailures = indexOfFailures(group);
-  for (const [tenant, partials] of tenants) {
-    // The primary emits constants, so it needs to know every tenant.
-    shares[primary]?.set(tenant, new Map());
-    for (const [index, all] of partials) {
-      const leaf = leaves[index % leaves.length];
-      if (leaf === undefined) continue;
-      const lists = index === ofFailures ? shares.map(() => all).entries() : divide(all, leaf, partitions, primary);
-      for (const [partition, list] of lists) {
-        const share = shares[partition];
-        share?.set(tenant, (share.get(tenant) ?? new Map<number, readonly GroupPartial[]>()).set(index, list));
-      }
-    }
-  }
-  return shares;
-}
-
-/** Returns a leaf's partials by merge partition. */
-function divide(
-  partials: readonly GroupPartial[],
-  leaf: Leaf,
-  partitions: number,
-  primary: number,
-): Iterable<readonly [number, readonly GroupPartial[]]> {
-  if (partials.length === 0) return [];
-  if (leaf.partitionBy.mode === 'by' && leaf.partitionBy.labels.length === 0) return [[primary, partials]];
-  const lists = new Map<number, GroupPartial[]>();
-  const partitionOf = partitionerOf(leaf, partitions, primary);
-  for (const partial of partials) {
-    const partition = partitionOf(partial.labels);
-    if (lists.get(partition)?.push(partial) === undefined) lists.set(partition, [partial]);
-  }
-  return lists;
 }

@@ -1,22 +1,39 @@
 // What a source computes for one step of a group.
 import type { GroupPartial } from '@tandem/promql/aggregate';
-import { type ClusterTimes, indexOf, type SourceStage, type View } from '@tandem/rules/evaluate';
-import {
-  alertsOnAbsence,
-  dueRules,
-  hasLanePerCluster,
-  isAlerting,
-  isEvaluation,
-  type Leaf,
-  type PlannedGroup,
-  type PlannedRule,
-  sourceLeavesOf,
-} from '@tandem/rules/groups';
-import { type Lane, laneOf, passIn } from '@tandem/rules/lanes';
 import { entryOf } from '@tandem/runtime/maps';
 
-import type { TickStep } from './schedule.ts';
-import type { LastSeen } from './sender-clock.ts';
+import { type Lane, laneOf, passIn } from '../lanes/lanes.ts';
+import { alertsOnAbsence } from '../plan/concerns.ts';
+import { sourceLeavesOf } from '../plan/duplicates.ts';
+import {
+  dueRules,
+  hasLanePerCluster,
+  isEvaluation,
+  type PlannedGroup,
+  type PlannedRule,
+} from '../plan/planned-group.ts';
+import type { Leaf } from '../plan/program.ts';
+import { isAlerting } from '../plan/rule.ts';
+import type { ClusterTimes } from './leaf-state.ts';
+import type { RuleFailures } from './rule-failures.ts';
+import type { SourceStage } from './source-stage.ts';
+import { indexOf, indexOfFailures, type View } from './views.ts';
+
+/** A tick of a group, in some of its lanes. */
+interface GroupStep {
+  readonly group: PlannedGroup;
+  readonly timeMs: number;
+  readonly includes: (lane: Lane) => boolean;
+}
+
+/** What a source has of one tenant. */
+interface TenantInput {
+  readonly tenant: Lane;
+  readonly stage: SourceStage;
+  readonly failures: RuleFailures;
+  /** The clusters that have not come as far as the step, with the time that they have reached (Unix ms). */
+  readonly lastSeen: ReadonlyMap<string, { readonly ms: number; readonly isMissing: boolean }>;
+}
 
 const SELECTED: readonly GroupPartial[] = [{ labels: [], partial: { numbers: [1] } }];
 
@@ -27,16 +44,26 @@ export function dueLeaves(group: PlannedGroup, timeMs: number): readonly Leaf[] 
   return [...group.leaves.filter(({ id }) => ids.has(id)), ...duplicates];
 }
 
-/**
- * Returns a tenant's partials by the index of their leaf and view.
- *
- * @param lastSeen the clusters that have not come as far as the step
- */
+/** Returns all that a source sends for a tenant: the partials of each leaf and view, and the marks of failing rules. */
 export function partialsOf(
-  { group, timeMs, includes }: TickStep,
+  step: GroupStep,
   leaves: readonly Leaf[],
-  { tenant, stage }: { readonly tenant: Lane; readonly stage: SourceStage },
-  lastSeen: ReadonlyMap<string, LastSeen>,
+  input: TenantInput,
+): Map<number, readonly GroupPartial[]> {
+  const { group, timeMs, includes } = step;
+  const { tenant, stage, failures } = input;
+  const partials = viewsOf(step, leaves, input);
+  // A leaf may give way while it is evaluated, so the marks come last.
+  const isInStep = (cluster: string): boolean =>
+    passIn(group.laneScheme.laneOf(tenant, cluster), includes) !== undefined;
+  const marks = failures.marksOf(group, stage.shortages, timeMs, isInStep);
+  return marks.length === 0 ? partials : partials.set(indexOfFailures(group), marks);
+}
+
+function viewsOf(
+  { group, timeMs, includes }: GroupStep,
+  leaves: readonly Leaf[],
+  { tenant, stage, lastSeen }: TenantInput,
 ): Map<number, readonly GroupPartial[]> {
   const partials = new Map<number, readonly GroupPartial[]>();
   const add = (view: View, some: readonly Leaf[], timeOf: ClusterTimes): void => {
