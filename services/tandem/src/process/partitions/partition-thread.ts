@@ -91,7 +91,7 @@ export class PartitionThread {
 
   /** The error with which it has died, unless it was being stopped. */
   get failure(): unknown {
-    return this.#stopped === undefined ? this.#thread.ended.reason : undefined;
+    return this.#stopped === undefined ? (this.#thread.ended.reason as unknown) : undefined;
   }
 
   /** Resolves once the thread has joined its groups. */
