@@ -21,7 +21,7 @@ const RETRY_WAITS_MS = [250, 1000, 2000, 4000, 8000, 16_000, 30_000];
 /** Masking a header value such as the tenant `1` would garble the store's messages. */
 const MIN_SECRET_LENGTH = 4;
 /** Stores have no common code for a query that is over a limit, but all of them say so. */
-const OVER_LIMIT = /too many|too large|too long|not enough memory|exceed|limit/iu;
+const OVER_LIMIT = /too many|too large|too long|not enough memory|exceed|limit|more than -search\.max/iu;
 /** Thanos can pass on the refusal of one of its stores as an internal error. */
 const THANOS_LIMIT = /limit \d+ violated/u;
 /** The statuses of a proxy that gave up waiting. The stores themselves answer 422, 500 or 503, and say why. */

@@ -11,6 +11,8 @@ afterAll(() => server.stop());
 test.each([
   [422, 'too long query; see -search.maxQueryLen'],
   [422, 'exceeded the number of chunks (err-mimir-max-chunks-per-query)'],
+  [422, 'more than -search.maxSamplesPerQuery=5000 samples'],
+  [422, 'more than -search.maxResponseSeries=100 time series'],
   [500, 'limit 10 violated (got 11)'],
   [414, 'shorten the URL'],
 ])('the refusal %d "%s" is passed on behind a long query, without a secret', async (status, words) => {
