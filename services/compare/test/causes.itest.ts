@@ -19,6 +19,7 @@ const withStores = await requires(prometheus3, victoriaMetrics);
 const EU = { cluster: 'eu' };
 const SELF = { job: 'prometheus', instance: 'localhost:9090' };
 const RULE = { job: 'rules' };
+const CLOUD = { job: 'cloud' };
 const A = seconds(2);
 const B = seconds(12);
 const RESTARTED = [...seconds(2, 200), ...seconds(302)];
@@ -45,6 +46,11 @@ function alike(at: readonly number[], more: Labels): SeriesInput[] {
   ];
 }
 
+/** Timestamps that are two minutes older than their scrapes, so that a restart leaves its hole earlier. */
+function backdated(scrapes: readonly number[]): number[] {
+  return [...new Set(scrapes.map((second) => second - (second % 30) - 120))];
+}
+
 function scraped(at: readonly number[], ofItself: readonly number[]): SeriesInput[] {
   return [
     ...alike(at, {}),
@@ -55,6 +61,12 @@ function scraped(at: readonly number[], ofItself: readonly number[]): SeriesInpu
     withValues(series('scraped:level_total', at), (index) => 10 + (index % 3)),
     ...['up', 'prometheus_build_info'].map((metric) => series(metric, ofItself, SELF)),
     ...['ended_result', 'cut_result', 'lost_result'].map((metric) => recorded(metric, seconds(7), {})),
+    series('up', ofItself, CLOUD),
+    series('backdated', backdated(ofItself), CLOUD),
+    recorded('flapping', [...seconds(7, 112), ...(at === A ? [172, 187] : [367, 382])], {}, [
+      127,
+      at === A ? 202 : 397,
+    ]),
     histogram('native', [1, 2]),
   ];
 }
@@ -71,6 +83,8 @@ const STORED = [
   withValues(series('scraped:level_total', B, EU), (index) => 200 + 20 * (index % 3)),
   ...['up', 'prometheus_build_info'].map((metric) => series(metric, RESTARTED, { ...EU, ...SELF })),
   recorded('ended_result', seconds(7, 300), EU, [307]),
+  series('backdated', backdated(RESTARTED), { ...EU, ...CLOUD }),
+  recorded('flapping', seconds(7, 112), EU, [127]),
   recorded('cut_result', seconds(7, 300), EU),
 ];
 
@@ -141,12 +155,15 @@ withStores('tandem compare', () => {
     ['ended_result', 'a b', 1, 'it ends early'],
     ['cut_result', 'b', 1, 'it ends early'],
     ['lost_result', 'b', 1, 'Missing from store: 1 series'],
+    ['backdated', 'a b', 1, 'no sample for 120s'],
+    ['flapping', 'a b', 0, '1 series that a healthy replica seems not to have had'],
     ['large', 'a', 0, 'the samples of 41.'],
     ['dense', 'a', 3, 'query processing would load too many samples'],
   ])('an idle summary and %s, against %s, exit with %d', async (metrics, references, exitCode, words) => {
     const answer = await among(`${references} store`, { match: [`{__name__=~"idle|${metrics}"}`] });
     expect(answer.text).toContain(words);
     expect(answer.exitCode).toBe(exitCode);
+    expect(answer.text.includes('has nothing of')).toBe(metrics.startsWith('lost'));
   });
 
   test.each(['a b', 'a', 'store'])(

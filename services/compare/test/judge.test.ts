@@ -71,6 +71,26 @@ test.each<Case>([
     [{ ...ENDED, nanAtMs: ENDED.hiddenAtMs }],
     [copy(every(10, 0, 500))],
   ],
+  [
+    'a series that turns NaN, which the reference does not keep',
+    [copy([...every(10, 0, 500), ...every(40, 540)])],
+    [{ ...copy([...every(10, 0, 500), ...every(40, 540)], undefined, [635]), nanAtMs: [635_000] }],
+  ],
+  [
+    'a series that comes and goes, and that the other replica sees twice each time',
+    [copy(every(60, 10), undefined, every(60, 30))],
+    [copy([...every(60), ...every(60, 15)], undefined, every(60, 35))],
+  ],
+  [
+    'such a series while the reference is down',
+    [copy([...every(60, 10, 430), ...every(60, 550)], undefined, [...every(60, 30, 390), ...every(60, 570)])],
+    [copy([...every(60, 10, 430), 440, 485, 500, 545, 560, ...every(60, 610)], undefined, every(60, 35))],
+  ],
+  [
+    'a flapping alert that skips an evaluation on the other replica',
+    [copy([400, 420, 440, 460, ...every(10, 480, 560), 580, 600, 620], undefined, [415, 435, 455, 475, 575])],
+    [copy([400, 420, 440, 460, 480, 490, 500, 510, 530, 540, 550, 560, 580, 600, 620], undefined, [525])],
+  ],
   ['a rising gauge with a dip between two scrapes', [A], [copy(every(10, 5), (t) => (t === 505 ? 0 : t))]],
   ['a short life in a reference that mixes both replicas', [copy([500, 505, 530])], [copy([505])]],
   [
@@ -100,6 +120,12 @@ test.each<readonly [string, ...Case]>([
     [copy([...every(10, 0, 500), ...every(10, 550)])],
   ],
   ['gap', 'a slow failover', [copy(every(10, 0, 500)), B], [copy([...every(10, 0, 500), ...every(10, 539)])]],
+  [
+    'gap',
+    'a pause in which the reference comes back earlier',
+    [copy([...every(10, 0, 400), ...every(10, 500)])],
+    [copy([...every(10, 0, 400), ...every(10, 560)], undefined, [415, 559])],
+  ],
   ['gap', 'every other sample lost', [A], [copy(every(20))]],
   ['gap', 'a series that stops', [A], [copy(every(10, 0, 500))]],
   ['gap', 'a series that starts late', [A], [copy(every(10, 500))]],

@@ -107,7 +107,9 @@ function totalsText({ counted: { metrics, jobs, targets } }: Comparison): string
   return `${counted(metrics.count, 'metric')}, ${counted(jobs.count, 'job')} and ${counted(targets.count, 'scrape target')}`;
 }
 
-function absentText({ store, counted: { metrics, jobs, targets } }: Comparison): string {
+function absentText({ store, findings, counted: { metrics, jobs, targets } }: Comparison): string {
+  // A healthy store can lack a metric that is always NaN, or a scrape target that appeared as the range ended.
+  if (!findings.some(({ server, kind }) => server === store && kind === 'missing')) return '';
   const lineOf = ({ absent }: Total, noun: string): readonly string[] => {
     if (absent.length === 0) return [];
     const names = absent.map((labels) => printable(formatSeries(labels))).sort();

@@ -158,6 +158,9 @@ function crowdedTimes(timesMs: readonly number[], references: readonly Copy[]): 
     const steps = pace.isSteady ? 4 : 16;
     const toMs = timesMs[at + steps] ?? Infinity;
     if (toMs - fromMs > 0.55 * steps * pace.shortestMs) return [];
+    // The steps of a series that comes and goes do not show how often it is scraped.
+    const around = widened({ fromMs, toMs }, pace.longestMs);
+    if (references.every(({ hiddenAtMs }) => within(hiddenAtMs, around).length > 0)) return [];
     return isDenser(steps) ? [fromMs, toMs] : [];
   });
 }
@@ -171,16 +174,34 @@ function falseMarkersOf(
     .flatMap(({ hiddenAtMs }) => within(hiddenAtMs, range))
     .filter((atMs) => {
       if (stored.some((copy) => isShownAt(copy, atMs))) return false;
+      if (isNaNAt(stored, atMs) || lacks.some((lack) => isInSameHole(stored, lack, atMs))) return false;
       const slackMs = SEAM_INTERVALS * (commonPace(references, atMs)?.longestMs ?? 0);
       const around = widened(moment(atMs), slackMs);
       const showsThroughout = ({ timesMs, hiddenAtMs }: Copy): boolean =>
         runsThrough(timesMs, sinceBirth(around, timesMs, atMs), slackMs) && within(hiddenAtMs, around).length === 0;
       return (
-        references.some(showsThroughout) &&
+        references.some((copy) => showsThroughout(copy) && !flapsDifferently(copy, stored, atMs)) &&
         !lacks.some(({ fromMs, toMs }) => fromMs <= around.toMs && toMs >= around.fromMs)
       );
     });
   return faultAt('vanishes', moments, `absent at ${moments.length} of the moments asked`);
+}
+
+/** Of a result that comes and goes, one replica may have a stale marker for the very evaluation that the other has. */
+function flapsDifferently({ timesMs, hiddenAtMs }: Copy, stored: readonly Copy[], atMs: number): boolean {
+  const hasResumed = (hiddenAtMs[0] ?? Infinity) < (timesMs.at(-1) ?? 0);
+  const lastStoredMs = mergedTimes(stored).findLast((timeMs) => timeMs <= atMs) ?? atMs;
+  const since = within(timesMs, { fromMs: lastStoredMs, toMs: atMs });
+  return hasResumed && since[0] === lastStoredMs && since.length > 1;
+}
+
+function isNaNAt(copies: readonly Copy[], atMs: number): boolean {
+  return copies.some(({ nanAtMs = [] }) => within(nanAtMs, moment(atMs)).length > 0);
+}
+
+/** Returns whether no sample lies between a lack and a moment, so that both have the same cause. */
+function isInSameHole(copies: readonly Copy[], lack: Span, atMs: number): boolean {
+  return copies.every(({ timesMs }) => indexAt(timesMs, lack.fromMs) === indexAt(timesMs, atMs + 1));
 }
 
 /** Leaves out the part of a span before a new series' first sample, but nothing after `atMs`. */
@@ -195,7 +216,7 @@ function lostMarkersOf({ references, stored }: ComparedSeries, range: Span): rea
     .filter((atMs) => {
       if (!stored.some((copy) => isShownAt(copy, atMs))) return false;
       // VictoriaMetrics stores no NaN, and goes on showing the number before it.
-      if (references.some(({ nanAtMs = [] }) => within(nanAtMs, moment(atMs)).length > 0)) return false;
+      if (isNaNAt(references, atMs)) return false;
       // The replica that the store follows may write its marker later.
       const untilNext = { fromMs: atMs, toMs: sampled[indexAt(sampled, atMs)] ?? Infinity };
       if (stored.every(({ hiddenAtMs }) => within(hiddenAtMs, untilNext).length > 0)) return false;

@@ -4,6 +4,7 @@ import {
   countIn,
   LOOKBACK_MS,
   mergedTimes,
+  moment,
   pairIntervalOf,
   type Span,
   widened,
@@ -12,6 +13,7 @@ import {
 import { type Fault, lacksOf, SEAM_INTERVALS } from '../judge/judge.ts';
 import type { ReadSeries } from '../sample/sample.ts';
 import { metricOf } from '../servers/selectors.ts';
+import type { Server } from '../servers/server.ts';
 import type { Sides } from '../servers/sides.ts';
 import type { Remark } from './remarks.ts';
 import { isAlert, type Witnesses } from './witnesses.ts';
@@ -106,6 +108,8 @@ async function byReplica(
   const isOfSender = await witnesses.isOfSender(series);
   const resumes = lack.kind === 'gap' && countIn(series.stored, { fromMs: lack.toMs, toMs: Infinity }) > 0;
   if (replicas.length > 1) {
+    const maySkip = isAlert(series) || wasEnded(series, lack);
+    if (maySkip && (await isDisputedInTurns(series, lack, replicas, witnesses))) return 'disputed';
     const wasAway = isOfSender && series.references.some((copy) => lacksOf([copy], series.references, lack).length > 0);
     return resumes && wasAway ? 'ofSender' : undefined;
   }
@@ -121,6 +125,21 @@ async function byReplica(
   const before = mergedTimes(series.references).filter((atMs) => atMs < firstStoredMs);
   const isBrief = lack.toMs < firstStoredMs && (before.at(-1) ?? 0) - (before[0] ?? 0) <= LOOKBACK_MS;
   return isBrief ? 'otherResults' : undefined;
+}
+
+/** A store that changes replicas can lack first what only the one had, and then what only the other had. */
+async function isDisputedInTurns(
+  series: ReadSeries,
+  lack: Span,
+  replicas: readonly Server[],
+  witnesses: Witnesses,
+): Promise<boolean> {
+  for (const atMs of within(mergedTimes(series.references), lack)) {
+    let isDisputed = false;
+    for (const replica of replicas) isDisputed ||= await witnesses.didNotSee(replica, series, moment(atMs));
+    if (!isDisputed) return false;
+  }
+  return true;
 }
 
 /** A stale marker shows that the sender had no result, whereas lost samples leave none. */

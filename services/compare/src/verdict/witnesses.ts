@@ -4,7 +4,7 @@ import { METRIC_NAME } from '@tandem/promql/syntax';
 import { selectorText } from '@tandem/query-api';
 import { entryOf } from '@tandem/runtime/maps';
 
-import { commonPace, mergedTimes, paceAt, runsThrough, type Span, widened, within } from '../judge/copy.ts';
+import { commonPace, mergedTimes, paceAt, runsThrough, type Span, stepsOf, widened, within } from '../judge/copy.ts';
 import type { Origin } from '../judge/judge-values.ts';
 import { SEAM_INTERVALS } from '../judge/judge.ts';
 import type { ReadSeries } from '../sample/sample.ts';
@@ -18,6 +18,8 @@ const OF_ALERTS = new Set(['ALERTS', 'ALERTS_FOR_STATE']);
 const OF_SCRAPES = new Set(['scrape_duration_seconds', 'scrape_series_added']);
 /** Prometheus and vmagent expose one of these about themselves. */
 const OF_A_SENDER = oneOf(METRIC_NAME, ['prometheus_build_info', 'vm_app_version']);
+/** Exporters for cloud services set timestamps that are up to about this old. */
+const MAX_BACKDATING_MS = 600_000;
 
 export function isAlert(series: ReadSeries): boolean {
   return OF_ALERTS.has(metricOf(series));
@@ -65,12 +67,31 @@ export class Witnesses {
     // A rule's result can outlive the scrape target whose labels it has.
     const isComputed = isAlert(series) || (await this.originOf(series)) === 'rule';
     if (!this.#sides.naming.mayHave(server, series.scraped)) return false;
+    if (isComputed && !isAlert(series) && (await this.#missedLater(server, series, span))) return false;
     const { goodMs: timesMs } = await this.#scrapesOf(server, series, isComputed ? CLUSTER_LABELS : TARGET_LABELS);
     const intervalMs = Math.max(paceAt({ timesMs }, span.fromMs)?.longestMs ?? 0, usualMs);
     // The span may end with the other replica's newest scrape, which this one has yet to follow.
     const inner = widened(span, -Math.min(intervalMs, (span.toMs - span.fromMs) / 2));
     const isAtEdge = span.fromMs < (timesMs[0] ?? 0) || span.toMs > (timesMs.at(-1) ?? 0);
     return runsThrough(timesMs, isAtEdge ? inner : span, SEAM_INTERVALS * intervalMs);
+  }
+
+  /**
+   * Even timestamps of an exporter look like those of a rule, but no stale marker ends them. If they are two minutes
+   * old, a replica that is down at 12:02 lacks the sample of 12:00, although it worked well at 12:00.
+   */
+  async #missedLater(server: Server, series: ReadSeries, span: Span): Promise<boolean> {
+    const copy = series.references.find((each) => each.server === server.name);
+    const lastMs = copy?.timesMs.findLast((atMs) => atMs < span.fromMs);
+    if (lastMs === undefined || labelValue(series.scraped, 'instance') === '') return false;
+    if (series.references.some(({ hiddenAtMs }) => hiddenAtMs.length > 0)) return false;
+    const { allMs } = await this.#scrapesOf(server, series, TARGET_LABELS);
+    const timesMs = [...allMs].sort((a, b) => a - b);
+    const maxStepMs = SEAM_INTERVALS * (paceAt({ timesMs }, lastMs)?.longestMs ?? Infinity);
+    // A rule's result also pauses without a marker, but only after an outage.
+    if (!runsThrough(timesMs, { fromMs: lastMs, toMs: span.fromMs }, maxStepMs)) return false;
+    const later = within(timesMs, { fromMs: lastMs, toMs: span.toMs + MAX_BACKDATING_MS });
+    return stepsOf(later).some((stepMs) => stepMs > maxStepMs);
   }
 
   #scrapesOf(server: Server, series: ReadSeries, names: readonly string[]): Promise<Scrapes> {
