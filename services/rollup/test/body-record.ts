@@ -10,11 +10,13 @@ export interface BodyAddress {
   readonly cluster?: string | undefined;
   /** Unix ms. */
   readonly receivedAtMs: number;
+  /** The partition's last watermark, which dedup repeats on every record. */
+  readonly watermarkMs?: number | undefined;
 }
 
 /** A record with a body and the headers of `deduped`. */
 export function bodyRecord(series: readonly SeriesInput[], address: BodyAddress): OutgoingRecord {
-  const { topic, partition, tenant = 'anonymous', cluster, receivedAtMs } = address;
+  const { topic, partition, tenant = 'anonymous', cluster, receivedAtMs, watermarkMs } = address;
   const items = series.flatMap(({ samples, histograms = [] }) => [...samples, ...histograms]);
   const times = items.map(({ timestampMs }) => timestampMs);
   return {
@@ -31,6 +33,7 @@ export function bodyRecord(series: readonly SeriesInput[], address: BodyAddress)
         ? {}
         : { span: { minTimestampMs: Math.min(...times), maxTimestampMs: Math.max(...times) } }),
       receivedAtMs,
+      ...(watermarkMs !== undefined && { watermarkMs }),
       sourcePartition: partition,
       sourceOffset: 0,
     }),

@@ -68,6 +68,7 @@ export class Pipeline {
   readonly storage: MemoryLogStorage;
   groups: readonly PlannedGroup[];
   readonly #settings: RollupSettings;
+  readonly #watermarksMs = new Map<number, number>();
   readonly #writer: MemoryLog;
   readonly #instances: Instance[] = [];
   /** All instances share this registry. */
@@ -164,11 +165,12 @@ export class Pipeline {
     cluster?: string,
   ): Promise<void> {
     const place = { topic: TOPICS.deduped, partition, tenant, cluster, receivedAtMs: this.nowMs };
-    await this.#writer.append([bodyRecord(series, place)]);
+    await this.#writer.append([bodyRecord(series, { ...place, watermarkMs: this.#watermarksMs.get(partition) })]);
   }
 
   async watermark(partition: number, watermarkMs: number): Promise<void> {
     const headers = encodeWatermark(watermarkMs);
+    this.#watermarksMs.set(partition, watermarkMs);
     await this.#writer.append([{ topic: TOPICS.deduped, partition, key: null, value: null, headers }]);
   }
 
