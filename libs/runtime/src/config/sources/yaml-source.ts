@@ -32,9 +32,11 @@ export class YamlSource {
   readonly doubts: ConfigProblem[];
   readonly #document: Document.Parsed;
   readonly #lines: LineCounter;
+  readonly #parseSection: (key: string) => YamlSource;
 
   constructor(file: string, text: string, env: Readonly<Record<string, string | undefined>>, schema: z.core.$ZodType) {
     this.file = file;
+    this.#parseSection = (key) => new YamlSource(file, sectionText(text, key), env, schema);
     this.doubts = oddCharacters(text, 'settings').map(({ line, column, message }) => ({
       where: `${file}:${line}:${column}`,
       message,
@@ -75,7 +77,8 @@ export class YamlSource {
 
   /** Returns the value at a path, as far as that can be told in a file with problems. */
   peek(path: KeyPath): unknown {
-    return this.#document.getIn(path);
+    // A mistake such as an open quote swallows the sections below it, which can still be read by themselves.
+    return this.#document.getIn(path) ?? this.#parseSection(String(path[0])).#document.getIn(path);
   }
 
   /** Returns the position (`tandem.yaml:12:3`) of a key or list item, or of its nearest existing ancestor. */
@@ -159,4 +162,9 @@ function findChild(node: unknown, segment: PropertyKey): NodeEntry | undefined {
 
 function firstLine(text: string): string {
   return text.split('\n', 1)[0] ?? text;
+}
+
+/** Returns the lines from a key at the top level up to the next one. */
+function sectionText(text: string, key: string): string {
+  return text.split(/^(?=\w)/mu).find((section) => section.startsWith(`${key}:`)) ?? '';
 }

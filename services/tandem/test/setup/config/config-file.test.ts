@@ -26,6 +26,8 @@ afterAll(() => folder.remove());
 test.each<[string, string, readonly string[]]>([
   ['an unknown key', `${STORAGE}log: { levle: warn }`, []],
   ['a missing bracket', `${STORAGE}log: { level: warn`, []],
+  ['an open quote above the storage', `log: { level: 'warn }\n${STORAGE}`, []],
+  ['a missing colon above the storage', `log\n${STORAGE}`, []],
   ['anything, if a flag names the storage', '[', [`--storage.path=${folder.path}`]],
 ])('the last good version stands in for a file with %s', (_, text, argv) => {
   const { loaded, lastGood } = open(text, argv);
