@@ -79,7 +79,7 @@ export async function composeAlertsProcess(
       failOpen: [...dependencies, service],
       drainDeadlineMs: STOP_MS,
       reloadables: [{ files, reload }],
-      loadedFiles: [lastGood, ...(configFile === undefined ? [] : [configFile.lastGood])],
+      loadedFiles: [lastGood, { kind: 'tandem', refusal: configFile?.lastGood.refusal, needsRestart: true }],
       pages: {
         troubles: () => [],
         settings: () => Promise.resolve({ externalUrl: alerts.web.externalUrl, tenant: '' }),

@@ -13,19 +13,28 @@ export const REFUSED_FILE_METRICS = {
   }),
 };
 
-export type LoadedFiles = Pick<LastGood<unknown>, 'kind' | 'refusal'>;
+export interface LoadedFiles extends Pick<LastGood<unknown>, 'kind' | 'refusal'> {
+  /** Whether the process reads these files only at its start. */
+  readonly needsRestart?: boolean;
+}
 
 const NAMES: Readonly<Record<FilesKind, string>> = {
   tandem: 'its configuration',
   rules: 'its rule files',
   alerts: 'alertmanager.yml or its templates',
 };
-const REMEDY = 'Fix what "tandem check config" or "tandem check alerts" reports, and reload.';
 
-export function logRefusal({ kind, refusal }: LoadedFiles, logger: Logger): void {
+function remedyOf(needsRestart = false): string {
+  return `Fix what "tandem check config" or "tandem check alerts" reports, and ${needsRestart ? 'restart' : 'reload'}.`;
+}
+
+export function logRefusal({ kind, refusal, needsRestart }: LoadedFiles, logger: Logger): void {
   if (refusal === undefined) return;
   const outcome = refusal.isStopped ? `without ${kind}` : 'with their last good version';
-  logger.error({ files: kind, problem: refusal.problem, remedy: REMEDY }, `files are invalid, starting ${outcome}`);
+  logger.error(
+    { files: kind, problem: refusal.problem, remedy: remedyOf(needsRestart) },
+    `files are invalid, starting ${outcome}`,
+  );
 }
 
 export function reportRefusals(all: readonly LoadedFiles[], metrics: Metrics, logger: Logger): void {
@@ -39,14 +48,17 @@ export function reportRefusals(all: readonly LoadedFiles[], metrics: Metrics, lo
 }
 
 /** The problem is left out, because it can quote the file, and an alert is stored and sent to others. */
-export function fileTroubles({ kind, refusal }: LoadedFiles): readonly Trouble[] {
+export function fileTroubles({ kind, refusal, needsRestart }: LoadedFiles): readonly Trouble[] {
   if (refusal === undefined) return [];
   const what = refusal.paths.length === 0 ? NAMES[kind] : refusal.paths.join(', ');
   const outcome = refusal.isStopped ? `It runs without ${kind}.` : 'The last good version runs.';
   return [
     {
       labels: { alertname: 'TandemFileRefused', severity: 'critical', files: kind, instance: hostname() },
-      annotations: { summary: `Tandem could not load ${what} at its start.`, description: `${outcome} ${REMEDY}` },
+      annotations: {
+        summary: `Tandem could not load ${what} at its start.`,
+        description: `${outcome} ${remedyOf(needsRestart)}`,
+      },
     },
   ];
 }
