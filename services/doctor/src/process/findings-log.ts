@@ -39,7 +39,7 @@ export class FindingsLog {
   }
 }
 
-/** A count of clusters or a clock's lead changes while the problem stays the same. */
+/** A count of clusters, a clock's lead or a backlog's progress changes while the problem stays the same. */
 function keyOf({ health, problem }: Finding): string {
-  return `${health} ${problem.replace(/^\d+ /u, '').replace(/, by [^)]*/u, '')}`;
+  return `${health} ${problem.replace(/^\d+ /u, '').replace(/, (?:by|and is complete up to) [^)]*/u, '')}`;
 }

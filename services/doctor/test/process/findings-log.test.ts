@@ -36,6 +36,13 @@ test('a finding that comes and goes, or whose figure changes, is logged once', (
   expect(logged({ 0: at(5), 29: [], 30: at(6) })).toHaveLength(2);
 });
 
+test('a backlog that moves on has not ended', () => {
+  const upTo = (timeMs: number): Finding[] => [
+    warning(`Cluster c has fallen behind, and is complete up to ${new Date(timeMs).toISOString()}.`),
+  ];
+  expect(logged({ 0: upTo(0), 20: upTo(15_000), 40: upTo(30_000) })).toHaveLength(1);
+});
+
 test('a process that does not lead reports its own trouble, and misses no other service', () => {
   const metrics = { tandem_ingest_refused_requests_total: [{ labels: { reason: 'too-large' }, quiet: 1 }] };
   const instances = [instanceOf(metrics, { services: ['ingest'] })];
