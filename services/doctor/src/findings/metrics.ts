@@ -261,7 +261,8 @@ const ROWS: readonly Row[] = [
     when: grew,
     health: 'warning',
     problem: (list) => `Rules have failed in ${list('rule_group')}.`,
-    remedy: 'Change the rule. Usually its series collide, or exceed the group’s limit.',
+    remedy:
+      'The log has the rule and the cause as "rule evaluation failed". Usually its series collide, or exceed the group’s limit or the memory budget.',
     link: '#/rules',
   },
   {
