@@ -23,6 +23,7 @@ const CLOUD = { job: 'cloud' };
 const A = seconds(2);
 const B = seconds(12);
 const RESTARTED = [...seconds(2, 200), ...seconds(302)];
+const EACH_MINUTE = seconds(7).filter((second) => second % 60 === 7);
 
 function withValues(input: SeriesInput, valueAt: (at: number) => number): SeriesInput {
   return { ...input, samples: input.samples.map((sample, at) => ({ ...sample, value: valueAt(at) })) };
@@ -67,6 +68,7 @@ function scraped(at: readonly number[], ofItself: readonly number[]): SeriesInpu
       127,
       at === A ? 202 : 397,
     ]),
+    recorded('ALERTS', EACH_MINUTE, {}),
     histogram('native', [1, 2]),
   ];
 }
@@ -85,6 +87,7 @@ const STORED = [
   recorded('ended_result', seconds(7, 300), EU, [307]),
   series('backdated', backdated(RESTARTED), { ...EU, ...CLOUD }),
   recorded('flapping', seconds(7, 112), EU, [127]),
+  recorded('ALERTS', EACH_MINUTE, EU, [203]),
   recorded('cut_result', seconds(7, 300), EU),
 ];
 
@@ -157,6 +160,8 @@ withStores('tandem compare', () => {
     ['lost_result', 'b', 1, 'Missing from store: 1 series'],
     ['backdated', 'a b', 1, 'no sample for 120s'],
     ['flapping', 'a b', 0, '1 series that a healthy replica seems not to have had'],
+    ['ALERTS', 'a b', 1, 'absent at'],
+    ['ALERTS', 'b', 3, 'Compare with both replicas'],
     ['large', 'a', 0, 'the samples of 41.'],
     ['dense', 'a', 3, 'query processing would load too many samples'],
   ])('an idle summary and %s, against %s, exit with %d', async (metrics, references, exitCode, words) => {

@@ -40,6 +40,8 @@ export async function explain(
   if (fault.needsReplica === true && hasOnlyStore && !alternates(series, fault)) return 'denser';
   if (fault.kind === 'gap' && hasOnlyStore && keepsHalfThePace(series, fault))
     return ((await references[0]?.dedupIntervalMs()) ?? 0) > 0 ? 'mixed' : 'sparser';
+  // An alert that flaps ends at other times on each replica.
+  if (fault.kind === 'vanishes' && references.length === 1 && isAlert(series)) return 'otherResults';
   const isLack = fault.kind === 'gap' || fault.kind === 'missing';
   if (isLack) {
     const remark =
