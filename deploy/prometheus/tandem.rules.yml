@@ -259,7 +259,8 @@ groups:
           max by (cluster, namespace, job, user, exported_cluster, replica, verdict) (
             tandem_dedup_sender_verdict{verdict!~"ok|alone|replica-label-missing"}
             or tandem_dedup_sender_verdict{verdict="replica-label-missing"}
-              and on (cluster, namespace, job, user, exported_cluster) tandem_dedup_sender_verdict{verdict="alone"}
+              and on (cluster, namespace, job, user, exported_cluster)
+              tandem_dedup_sender_verdict{verdict="alone",replica!="tandem"}
           ) > 0
         for: 15m
         labels: { severity: warning }
