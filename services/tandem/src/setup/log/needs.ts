@@ -13,6 +13,7 @@ import { forwardsRollups, hasRollups, hasRules } from '@tandem/rollup/setup';
 
 import type { TandemConfig } from '../config/schema.ts';
 import { dedupSettings } from '../config/service-settings.ts';
+import { HISTORY_MS } from './space.ts';
 
 /** What a process knows about the readers of the log. A reload changes it. */
 export interface Readers {
@@ -25,8 +26,6 @@ export interface Readers {
   layoutVersion: number;
 }
 
-/** Dedup looks this far back for the history of a series, and so does the audit. */
-export const HISTORY_MS = 20 * 60_000;
 /** The ledger's open minute is in `tallies`, and rollup allows a minute for clocks that differ. */
 const MARGIN_MS = 2 * 60_000;
 /** A topic of rejects or history is kept whatever happens, as long as it takes no more of the log than this. */

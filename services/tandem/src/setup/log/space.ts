@@ -4,7 +4,8 @@ import type { TopicId } from '@tandem/log';
 import type { EmbeddedLog, LogUsage } from '@tandem/log/embedded';
 import { counter, gauge, type Instruments, internalGauge, type Metrics, Note } from '@tandem/runtime/telemetry';
 
-import { HISTORY_MS } from './needs.ts';
+/** Dedup looks this far back for the history of a series, and so does the audit. */
+export const HISTORY_MS = 20 * 60_000;
 
 export const SPACE_METRICS = {
   size: gauge({ name: 'tandem_log_size_bytes', help: 'Size of the embedded log on its disk.' }),
