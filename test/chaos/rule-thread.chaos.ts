@@ -9,7 +9,7 @@ import { metric, readiness } from '../harness/stage/tandem-api.ts';
 
 const RULES = { groups: [{ name: 'g', interval: '1s', rules: [{ record: 'seen:count', expr: 'count(seen)' }] }] };
 const CONFIG = 'stream: { partitions: 1 }\ndedup: { watermark_delay: 10s }\nrollup: { rule_files: [rules.yml] }';
-/** Loaded before Tandem, this fills the heap of the thread of the rules at a signal, and no other. */
+/** Node loads this script before Tandem. On SIGUSR2, it fills only the heap of the thread that evaluates rules. */
 const SABOTEUR = `
 const { BroadcastChannel, isMainThread } = require('node:worker_threads');
 const channel = new BroadcastChannel('saboteur');

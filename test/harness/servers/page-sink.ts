@@ -9,7 +9,7 @@ interface PagedAlert {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** A webhook that keeps every alert of its notifications. */
+/** Receives Tandem's webhook notifications, and keeps their alerts for a test to read. */
 export class PageSink extends LoopbackServer {
   readonly alerts: PagedAlert[] = [];
 

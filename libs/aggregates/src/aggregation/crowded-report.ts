@@ -9,11 +9,11 @@ export type ShowOverBudget = (
   examples: readonly (readonly Label[])[],
 ) => () => void;
 
-/** Among this many neighbours, a label that grows has more values than a histogram has buckets. */
+/** The report looks for the label with the most values in this many series. In fewer, it could blame `le`. */
 const EXAMPLES = 500;
-/** No more metrics are named at a time. */
+/** The report names at most this many metrics at a time. */
 const MAX_SHOWN = 20;
-/** It stands for the metrics that are not watched, because their tenant has too many. */
+/** The report shows this name for the metrics that forward sends raw because their tenant has too many. */
 const NEW_METRICS = '(new metrics)';
 
 /** Names the metrics that have given way, each with the label that grew. */

@@ -12,7 +12,7 @@ const SLOT_BYTES = 150;
 const SLOT_VALUE_BYTES = 50;
 const HISTOGRAM_BYTES = 400;
 const BUCKET_BYTES = 16;
-/** An aggregate that waits for nothing has up to this many intervals open. */
+/** While samples arrive on time, forward keeps up to this many unfinished intervals for each aggregate. */
 const USUAL_SLOTS = 3;
 
 /** A snapshot copies all series of one aggregate at once, so those beyond a part count twice. */

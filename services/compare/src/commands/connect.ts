@@ -1,4 +1,4 @@
-// Turns the command line's servers, files and tenants into clients.
+// Creates a query client for each server that the user names, with that server's HTTP settings and tenant.
 import { CommandExit } from '@tandem/admin/command-exit';
 import type { Arguments } from '@tandem/admin/operation/parameters';
 import { printable } from '@tandem/admin/text/words';

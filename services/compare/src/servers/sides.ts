@@ -150,7 +150,7 @@ export class Sides {
     return [...joined.values()];
   }
 
-  /** The rules see all external labels, also the replica label. */
+  /** Prometheus adds all external labels, the replica label too, before it applies `write_relabel_configs`. */
   #relabelled(scraped: Labels, externalLabels: Labels): Labels | undefined {
     const hidden = externalLabels.filter(({ name }) => labelValue(scraped, name) === '');
     const sent = this.#relabeling?.([...scraped, ...hidden]);

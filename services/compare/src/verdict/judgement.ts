@@ -20,7 +20,7 @@ export class Judgement {
   /** Those of the references do not count for the verdict. */
   readonly findings: Finding[] = [];
   readonly faulty = new Set<Labels>();
-  /** The series with a checked value, and without any finding or lack that could not be judged. */
+  /** `compare` passes a series if it has checked a value of it, has found no fault, and has left no gap unjudged. */
   readonly passed = new Set<Labels>();
   readonly values: ValueCounts = { equal: 0, plausible: 0, unchecked: 0, different: 0 };
   readonly remarks = new Map<string, Set<Labels>>();

@@ -103,9 +103,12 @@ interface Candidate extends Delivery {
 }
 
 /**
- * Returns the starts that free space. Records go in this order, and within each kind the oldest segments' go first:
- * those that nobody needs, those past their retention, the backlog of consumers that yield, and delivered ones that
- * might be read again.
+ * Returns new start offsets that free space. The log deletes records in this order, each kind from its oldest segment on:
+ *
+ * 1. Records that all consumers have read, and that no restart would read again.
+ * 2. Records that are older than the retention time.
+ * 3. With `storage.when_full: drop-oldest`, records that only a lagging store still needs.
+ * 4. Records that all consumers have read, but that a restart would read again.
  *
  * @param wanted `bytes` to free in all, and how many of them must go even if they are younger than their `keepMs`
  * @param expired the starts that retention asks for
