@@ -65,6 +65,22 @@ export const DAMAGES: readonly Damage[] = [
     violation: /^\w+ east .* only in Prometheus/u,
   },
   {
+    what: 'a page about a silence that pauses while alerts are held',
+    seed: SILENCE_SEED,
+    apply: inPages((page) =>
+      page.name === 'TandemClusterSilent' && page.cluster === 'east'
+        ? [page, { ...page, at: 540, isFiring: false }, { ...page, at: 546 }]
+        : [page],
+    ),
+    violation: /^\w+ east is held at 540 s/u,
+  },
+  {
+    what: 'a healthy cluster that is called silent',
+    seed: SILENCE_SEED,
+    apply: inPages((page) => (page.name === 'TandemClusterSilent' ? [page, { ...page, cluster: 'prod' }] : [page])),
+    violation: /^prod is called silent/u,
+  },
+  {
     what: 'pages that are all 16 s late',
     seed: FAILOVER_SEED,
     apply: inPages((page) => [{ ...page, at: page.at + 16 }]),

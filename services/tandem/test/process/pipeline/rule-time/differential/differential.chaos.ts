@@ -28,6 +28,7 @@ async function expectViolations(seed: number, known: readonly string[]): Promise
   excuses.addEach(excused);
   const story = [
     ...run.clusters.map(({ name, trouble, from, length }) => `${name} ${trouble} at ${from} s (${length} s)`),
+    ...(run.site === undefined ? [] : [`site ${run.site.event}`]),
     ...run.edits.map(({ at, what, by }) => `a ${by} at ${at} s ${what}`),
   ].join('; ');
   // The story is on both sides, so that a failure shows it.

@@ -7,14 +7,14 @@ import { INTERVAL, LOOKBACK, TICKS } from './rules.ts';
 import { backAt, type Cluster, END, hasStopped, linkOf, STEP } from './world.ts';
 
 /** The documented delay of a page, and one step of the clock. */
-const PROMPT = 15 + STEP;
+export const PROMPT = 15 + STEP;
 /** The standby takes over within this many seconds. */
 const FAILOVER = 45;
 /** The queues of a cluster that returns have this many seconds to resume. */
 const RESUMING = 30;
 /** A retired cluster's alerts end when its series go stale, and those of its own rules up to two minutes later. */
 const RETIRING = 120;
-const SILENT = 'TandemClusterSilent';
+export const SILENT = 'TandemClusterSilent';
 const FIRING = /^ALERTS (\w+) firing/u;
 
 /** A moment at which an alert fires or resolves. */
@@ -27,23 +27,27 @@ interface Wait {
 }
 
 export function* judgePages(run: DifferentialRun): Iterable<Difference> {
-  const firing = [...run.expected].filter(([name]) => FIRING.test(name));
-  const expected = new Map(firing.map(([name, points]) => [name.replace(FIRING, '$1'), points]));
+  const expected = changesIn(run);
   const pages = run.pages.filter(({ name }) => name !== SILENT);
   for (const alert of [...new Set([...expected.keys(), ...pages.map(alertOf)])].sort()) {
-    const isFiringAt = (at: number): boolean => expected.get(alert)?.has(at) === true;
-    const times = TICKS.filter((at) => isFiringAt(at) !== isFiringAt(at - INTERVAL));
-    const changes = times.map((at) => ({ at, isFiring: isFiringAt(at) }));
-    yield* judgeAlert(
-      alert,
-      changes,
-      pages.filter((page) => alertOf(page) === alert),
-      run,
-    );
+    const own = pages.filter((page) => alertOf(page) === alert);
+    yield* judgeAlert(alert, expected.get(alert) ?? [], own, run);
   }
 }
 
-function alertOf({ name, cluster }: Post): string {
+/** Returns when each alert fires and resolves in Prometheus. */
+export function changesIn({ expected }: DifferentialRun): ReadonlyMap<string, readonly Change[]> {
+  const changes = new Map<string, readonly Change[]>();
+  for (const [name, points] of expected) {
+    if (!FIRING.test(name)) continue;
+    const times = TICKS.filter((at) => points.has(at) !== points.has(at - INTERVAL));
+    const own = times.map((at) => ({ at, isFiring: points.has(at) }));
+    changes.set(name.replace(FIRING, '$1'), own);
+  }
+  return changes;
+}
+
+export function alertOf({ name, cluster }: Post): string {
   return cluster === undefined ? name : `${name} ${cluster}`;
 }
 

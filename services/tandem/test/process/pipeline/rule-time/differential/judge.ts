@@ -1,5 +1,6 @@
 // Compares the values that Tandem has recorded, and the pages that it has sent, with Prometheus' answers.
 import { judgePages } from './judge-pages.ts';
+import { judgeSilence } from './judge-silence.ts';
 import { judgeValues } from './judge-values.ts';
 import type { DifferentialRun } from './play.ts';
 
@@ -10,7 +11,7 @@ export interface DifferentialVerdict {
 }
 
 export function judge(run: DifferentialRun): DifferentialVerdict {
-  const differences = [...judgePages(run), ...judgeValues(run)];
+  const differences = [...judgePages(run), ...judgeSilence(run), ...judgeValues(run)];
   return {
     violations: differences.filter(({ excuse }) => excuse === undefined).map(({ what }) => what),
     excused: differences.flatMap(({ excuse }) => excuse ?? []),

@@ -6,18 +6,28 @@ import type { LogRecord } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import { Random, tempDir } from '@tandem/testing';
 
-import { Agents } from '../agents.ts';
+import { Agents, homeOf } from '../agents.ts';
 import { Pager, type Post } from '../pager.ts';
 import { requestsOf, START_MS } from '../senders.ts';
 import { type Points, Stage } from '../stage.ts';
 import { askPrometheus } from './oracle.ts';
 import { pathOf } from './primaries.ts';
 import { type Edit, editsOf, FIRST_FILE, INTERVAL, type RuleFile } from './rules.ts';
+import { sendersOf, type Site, siteOf } from './site.ts';
 import { HASTY_CLOCK, withVirtualTimers } from './virtual-timers.ts';
-import { agentsOf, backAt, type Cluster, clustersOf, END, hasStopped, queuesOf, STEP } from './world.ts';
+import {
+  agentsOf,
+  backAt,
+  type Cluster,
+  clustersOf,
+  END,
+  hasStopped,
+  queuesOf,
+  RETIRED_AFTER,
+  RETIRED_AGAIN_AFTER,
+  STEP,
+} from './world.ts';
 
-/** An operator retires a cluster this many seconds after it has stopped. */
-const RETIRED_AFTER = 150;
 /** Recording rules across clusters wait this many seconds for a silent one. */
 const PATIENCE = 120;
 
@@ -26,6 +36,8 @@ export type SeriesByName = ReadonlyMap<string, Points>;
 
 export interface DifferentialRun {
   readonly clusters: readonly Cluster[];
+  /** It is also one of the clusters. */
+  readonly site: Site | undefined;
   readonly edits: readonly Edit[];
   /** What Tandem has sent and recorded. */
   readonly pages: readonly Post[];
@@ -37,11 +49,18 @@ export interface DifferentialRun {
 
 export async function play(seed: number): Promise<DifferentialRun> {
   const random = new Random(seed);
-  const clusters = clustersOf(random);
+  const drawn = clustersOf(random);
   const edits = editsOf(random);
-  const requests = requestsOf(clusters.flatMap(queuesOf)).filter(({ at }) => at < Infinity);
+  const site = siteOf(seed, random);
+  // Ingest sends guests to the home of their name, so the pair of that name has to be there too.
+  const others = site === undefined ? drawn : drawn.map((each) => ({ ...each, partition: homeOf(each.name) }));
+  const clusters = site === undefined ? others : [...others, site];
+  const requests = requestsOf(others.flatMap(queuesOf)).filter(({ at }) => at < Infinity);
   const pager = new Pager();
-  const { arrivals } = new Agents(clusters.flatMap(agentsOf));
+  const { arrivals } = new Agents([
+    ...others.flatMap(agentsOf),
+    ...(site === undefined ? [] : sendersOf(site, others)),
+  ]);
   const { groups } = FIRST_FILE;
   const stage = new Stage({
     rules: {},
@@ -61,7 +80,9 @@ export async function play(seed: number): Promise<DifferentialRun> {
   };
   const act = async (): Promise<void> => {
     for (const { name, partition, trouble, from } of clusters) {
-      const isDue = Math.ceil((from + RETIRED_AFTER) / STEP) * STEP === stage.now;
+      const isDue = [RETIRED_AFTER, RETIRED_AGAIN_AFTER].some(
+        (after) => Math.ceil((from + after) / STEP) * STEP === stage.now,
+      );
       if (trouble === 'is retired' && isDue) await stage.retire(name, partition);
     }
     const edit = edits.find(({ at }) => at === stage.now);
@@ -85,7 +106,7 @@ export async function play(seed: number): Promise<DifferentialRun> {
   inTime = withoutLongBacklogs(inTime, clusters);
   const expected = await askPrometheus(raw);
   const expectedInTime = isDeepStrictEqual(inTime, raw) ? expected : await askPrometheus(inTime);
-  return { clusters, edits, pages: pager.pages, recorded, expected, expectedInTime };
+  return { clusters, site, edits, pages: pager.pages, recorded, expected, expectedInTime };
 }
 
 /** When both replicas die, dedup passes on the standby's last scrape minutes later, and no rule waits for that. */

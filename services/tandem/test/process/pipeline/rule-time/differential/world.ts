@@ -7,6 +7,10 @@ import type { Queue } from '../senders.ts';
 
 export const END = 600;
 export const STEP = 3;
+/** An operator retires a cluster this many seconds after it has stopped. */
+export const RETIRED_AFTER = 150;
+/** Dedup refuses that while it may still have samples of the standby, so the operator tries once more. */
+export const RETIRED_AGAIN_AFTER = 210;
 
 const AGENT = 'edge';
 const TROUBLES = ['is calm', 'fails over', 'lags', 'is cut off', 'dies', 'is renamed', 'is retired'] as const;
