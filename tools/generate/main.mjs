@@ -3,6 +3,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { format } from 'oxfmt';
 import { generateAvro } from './avro.mjs';
+import { generateChartRules } from './chart.mjs';
 import { generateDashboards } from './dashboards.mjs';
 import { generateOtlp } from './otlp.mjs';
 import { generateProto } from './proto.mjs';
@@ -11,7 +12,15 @@ import { generateWasm } from './wasm.mjs';
 import { readJson, ROOT } from '../run.mjs';
 
 /** Each generator returns file contents by path. A folder named 'generated' holds only such files. */
-const GENERATORS = [generateProto, generateOtlp, generateAvro, generateWasm, generateReference, generateDashboards];
+const GENERATORS = [
+  generateProto,
+  generateOtlp,
+  generateAvro,
+  generateWasm,
+  generateReference,
+  generateDashboards,
+  generateChartRules,
+];
 
 async function wanted() {
   const files = new Map();

@@ -5,16 +5,29 @@ mode: single
 
 image:
   # Required. Build deploy/Dockerfile and push the image to your registry.
+  # global.imageRegistry is put in front, unless this names a registry itself.
   repository: ''
   # Defaults to the chart's appVersion.
   tag: ''
   # sha256:…, which decides instead of the tag.
   digest: ''
   pullPolicy: IfNotPresent
+  # global.imagePullSecrets are added to these.
   pullSecrets: []
 
 # The prefix of all names. Defaults to the release name, followed by -tandem unless it contains that word.
 fullnameOverride: ''
+# Replaces the word tandem there and in the label app.kubernetes.io/name. Set it only when you install.
+nameOverride: ''
+
+# Labels for all of the chart's own objects and pods. They cannot replace those by which it selects pods.
+commonLabels: {}
+
+# Further manifests, as objects or as text. Each is rendered as a template.
+extraObjects: []
+
+# Leaves the ID 65532 out of pod.securityContext, so that OpenShift assigns the user and the groups.
+openShift: false
 
 # The contents of tandem.yaml. The chart sets web.listen_address and storage.path, and has its own defaults for
 # reload.poll_interval (5s), web.allowed_origins ([]) and web.external_url (the first host of the Ingress).
@@ -63,8 +76,9 @@ pod:
   extraContainers: []
   nodeSelector: {}
   tolerations: []
-  # By default, the pods of a service prefer different nodes and zones.
+  # The pods of a service prefer different nodes and zones, unless this has a podAntiAffinity, which may be {}.
   affinity: {}
+  # A constraint without a labelSelector counts the pods of the same service.
   topologySpreadConstraints: []
   priorityClassName: ''
   # A pod serves for up to 5 seconds while it is removed from its Service, and needs up to 10 more to stop.
@@ -185,8 +199,10 @@ serviceMonitor:
 # Gives the pods prometheus.io/scrape, port, path and scheme. The scheme is https if probes.protocol is HTTPS.
 scrapeAnnotations: false
 
+# Tandem's own alerting rules.
 prometheusRule:
-  # The text of a rule file: --set-file prometheusRule.file=deploy/prometheus/tandem.rules.yml
+  # enabled: true
+  # The text of a rule file to use instead, which needs no enabled: --set-file prometheusRule.file=my.rules.yml
   file: ''
   labels: {}
 

@@ -1,19 +1,25 @@
+{{- define "tandem.name" -}}
+{{- .Values.nameOverride | default "tandem" -}}
+{{- end }}
+
 {{/* 45 characters leave room for "-alerts" within the 52 that a StatefulSet's name can have. */}}
 {{- define "tandem.fullname" -}}
-{{- $name := contains "tandem" .Release.Name | ternary .Release.Name (printf "%s-tandem" .Release.Name) -}}
+{{- $app := include "tandem.name" . -}}
+{{- $name := contains $app .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $app) -}}
 {{- .Values.fullnameOverride | default $name | replace "." "-" | trunc 45 | trimAll "-" -}}
 {{- end }}
 
 {{- define "tandem.selector" -}}
-app.kubernetes.io/name: tandem
+app.kubernetes.io/name: {{ include "tandem.name" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
 {{- define "tandem.labels" -}}
-{{ include "tandem.selector" . }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-app.kubernetes.io/managed-by: {{ .Release.Service }}
-helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
+{{- $labels := dict
+  "app.kubernetes.io/version" .Chart.AppVersion
+  "app.kubernetes.io/managed-by" .Release.Service
+  "helm.sh/chart" (printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_") -}}
+{{- mergeOverwrite $labels (.Values.commonLabels | default dict) (include "tandem.selector" . | fromYaml) | toYaml -}}
 {{- end }}
 
 {{/* Takes a list of the root context, a name, and labels to add or replace. */}}

@@ -25,27 +25,13 @@ spec:
   automountServiceAccountToken: {{ and (has $component.command (list "up" "rollup")) (not (empty (include "tandem.readsRules" $root))) }}
   # Service links such as TANDEM_INGEST_PORT would share their prefix with Tandem's settings.
   enableServiceLinks: false
-  {{- range $key := list "terminationGracePeriodSeconds" "securityContext" "priorityClassName" "nodeSelector"
-    "tolerations" "affinity" "topologySpreadConstraints" }}
-  {{- if get $pod $key }}{{ pick $pod $key | toYaml | nindent 2 }}{{ end }}
-  {{- end }}
-  {{- if and (eq $values.mode "split") (not $pod.affinity) }}
-  affinity:
-    podAntiAffinity:
-      preferredDuringSchedulingIgnoredDuringExecution:
-        {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
-        - weight: 100
-          podAffinityTerm:
-            topologyKey: {{ . }}
-            labelSelector:
-              matchLabels: {{- toYaml $component.selector | nindent 16 }}
-        {{- end }}
-  {{- end }}
-  {{- with $values.image.pullSecrets }}
-  imagePullSecrets:
-    {{- range . }}
-    - name: {{ quote . }}
-    {{- end }}
+  {{- $fields := merge
+    (pick $pod "terminationGracePeriodSeconds" "priorityClassName" "nodeSelector" "tolerations")
+    (include "tandem.placement" $component | fromJson)
+    (dict "securityContext" (include "tandem.securityContext" . | fromJson))
+    (dict "imagePullSecrets" (include "tandem.pullSecrets" $values | fromJsonArray)) }}
+  {{- range $key, $value := $fields }}
+  {{- if $value }}{{ dict $key $value | toYaml | nindent 2 }}{{ end }}
   {{- end }}
   {{- if or $pod.extraInitContainers $createsTopics }}
   initContainers:
@@ -106,14 +92,23 @@ spec:
     {{- with $pod.extraVolumes }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end }}
 
+{{/* Takes the same list, and returns JSON. OpenShift refuses the image's IDs, and assigns others where none is set. */}}
+{{- define "tandem.securityContext" -}}
+{{- $context := deepCopy ((last .).pod.securityContext | default dict) -}}
+{{- if (first .).Values.openShift -}}
+  {{- range list "runAsUser" "runAsGroup" "fsGroup" -}}
+    {{- if eq (get $context . | int) 65532 }}{{ $_ := unset $context . }}{{ end -}}
+  {{- end -}}
+{{- end -}}
+{{- toJson $context -}}
+{{- end }}
+
 {{/* The fields that all of Tandem's containers share. Takes the same list. */}}
 {{- define "tandem.container" -}}
 {{- $root := first . -}}
 {{- $pod := (last .).pod -}}
-{{- $image := $root.Values.image -}}
-{{- $tag := $image.tag | default (empty $image.digest | ternary $root.Chart.AppVersion "") -}}
-image: {{ list (list $image.repository $tag | compact | join ":") $image.digest | compact | join "@" | quote }}
-imagePullPolicy: {{ $image.pullPolicy }}
+image: {{ include "tandem.image" $root | quote }}
+imagePullPolicy: {{ $root.Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 env:
   # Unlike a flag, this also applies to commands that are run with kubectl exec.

@@ -24,7 +24,7 @@
   (list (not $values.serviceAccount.create) (list "serviceAccount.annotations") "needs serviceAccount.create: true")
   (list (eq (include "tandem.probeProtocol" $values) "TCP") (list "probes.httpHeaders") "needs probes.protocol: HTTP or HTTPS")
   (list (and ($values.ingress).sendersHosts (not ($values.ingress).hosts)) (list "ingress.expose") "needs ingress.hosts")
-  (list (not $values.prometheusRule.file) (list "prometheusRule") "needs prometheusRule.file")
+  (list (not (or $values.prometheusRule.file (hasKey $values.prometheusRule "enabled"))) (list "prometheusRule") "needs prometheusRule.enabled")
 -}}
 {{- range list "ingress" "serviceMonitor" "networkPolicy" "alerts.persistence" "ingest.autoscaling" "dedup.autoscaling" "rollup.autoscaling" "forward.autoscaling" -}}
   {{- $switch := $values -}}

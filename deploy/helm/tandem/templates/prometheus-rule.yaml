@@ -1,6 +1,6 @@
 {{- $rule := .Values.prometheusRule }}
-{{- if $rule.file }}
-{{- $parsed := fromYaml $rule.file }}
+{{- if hasKey $rule "enabled" | ternary $rule.enabled $rule.file }}
+{{- $parsed := $rule.file | default (.Files.Get "generated/tandem.rules.yml") | fromYaml }}
 {{- if not $parsed.groups }}
 {{- fail (print "prometheusRule.file must be the text of a rule file, as --set-file gives it: " ($parsed.Error | default "it has no groups")) }}
 {{- end }}

@@ -152,7 +152,7 @@ describeWith('the values of the Helm chart', () => {
           'networkPolicy.egress needs networkPolicy.enabled',
           'persistence.storageClass has no effect with persistence.existingClaim',
           'probes.httpHeaders needs probes.protocol: HTTP or HTTPS',
-          'prometheusRule.labels.release needs prometheusRule.file',
+          'prometheusRule.labels.release needs prometheusRule.enabled',
           'serviceAccount.annotations.role needs serviceAccount.create: true',
           'serviceMonitor.labels.release needs serviceMonitor.enabled',
         ],
