@@ -22,6 +22,7 @@ import { type ConsumerLag, measureLag } from '../lag/measure-lag.ts';
 import { servesAlertsOnly } from './alerts-only.ts';
 import { type Check, inWords, type Outcome, runCheck } from './check.ts';
 import { measureClock } from './clock.ts';
+import { adviseOnEncoding } from './encoding.ts';
 import { type Located, outOfSight } from './locate.ts';
 import { judgeAudit, judgeSenders, pairFindingsOn } from './pairs.ts';
 
@@ -64,7 +65,7 @@ export async function checkContents(
   const now = (): number => Date.now() - (offsetMs ?? 0);
   const driver = embeddedDriverOf(log);
   const refusesWrites = driver !== undefined && (await examineDisk(config, timeoutMs)).refusesWrites;
-  const checkAll = (context: DoctorContext): Promise<Check[]> => {
+  const checkAll = async (context: DoctorContext): Promise<Check[]> => {
     const instances = context.instances();
     const topics = haTopics(config.stream.kafka.topic_prefix);
     const pairs = new PairsReader({
@@ -79,7 +80,10 @@ export async function checkContents(
     const seen = { context, facts, pairs, offsetMs, signOfLife, refusesWrites };
     const checks =
       driver === undefined ? CHECKS : { space: async () => judgeSpace(await facts, driver.usage()), ...CHECKS };
-    return Promise.all(Object.entries(checks).map(([name, check]) => runCheck(name, timeoutMs, () => check(seen))));
+    // If the reports cannot be read, the check of the instances says so.
+    const advice = within(timeoutMs, () => facts).then(adviseOnEncoding, () => []);
+    const running = Object.entries(checks).map(([name, check]) => runCheck(name, timeoutMs, () => check(seen)));
+    return [...(await Promise.all(running)), ...(await advice)];
   };
   return withContext(installation, open, checkAll, now);
 }
