@@ -18,6 +18,7 @@ import { decodeBody, type SentSeries } from '../../harness/data/decode-body.ts';
 import { RecordingProxy } from '../../harness/servers/recording-proxy.ts';
 import { runAllSteps, settleAll, withCleanup } from '../../harness/stage/cleanup.ts';
 import { FAST_DISCOVERY } from '../../harness/stage/prometheus.ts';
+import { inProduction } from '../../harness/stage/production.ts';
 import { untilSeen } from '../../harness/stage/tandem-api.ts';
 import { type Arrivals, record } from './arrivals.ts';
 import { Exporters } from './exporters.ts';
@@ -109,7 +110,9 @@ async function launchStage(plan: Plan, script: string | undefined, keep: Keep): 
     { name: 'store', url: store.writeUrl },
     ...(reduced === undefined ? [] : [{ name: 'reduced', url: `${reduced.url}/api/v1/write`, aggregate: [EVERY_JOB] }]),
   ];
-  const config = JSON.stringify({ dedup: plan.dedup, rollup, forward: { targets } });
+  const own = JSON.stringify({ dedup: plan.dedup, rollup, forward: { targets } });
+  // An earlier build may not know the keys of today's production configuration.
+  const config = plan.isProduction === true && script === undefined ? inProduction(own) : own;
   const tandem = keep(await launchTandem({ command: 'up', config, script }));
   const addresses: Addresses = { ...real, standIns: exporters.address, tandem: new URL(tandem.url).host };
 

@@ -65,6 +65,13 @@ export function testInstalledTandem(user: User, commit: () => string): void {
     expect(rules.map(read).join('')).toContain('alert: Tandem');
   });
 
+  test('carries the production configurations', () => {
+    const shipped = files().flatMap((file) => /(?<=tandem-ha\/deploy\/production\/).+\.ya?ml$/u.exec(file) ?? []);
+    expect(new Set(shipped)).toEqual(
+      new Set(['embedded/tandem.yaml', 'embedded/values.yaml', 'kafka/tandem.yaml', 'kafka/values.yaml', 'web.yml']),
+    );
+  });
+
   test('checks a configuration', async () => {
     expect(await user.run('tandem', ['check', 'config', 'tandem.yaml'])).toContain('tandem.yaml');
   });

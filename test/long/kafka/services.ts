@@ -11,6 +11,7 @@ import {
   withoutTestVariables,
 } from '@tandem/testing';
 
+import { inProduction } from '../../harness/stage/production.ts';
 import { USER } from './brokers.ts';
 import type { Client } from './client.ts';
 import type { SecretVolume } from './secrets.ts';
@@ -45,7 +46,7 @@ export function configure(dir: string, volume: SecretVolume, { brokers, redis, s
   });
   const sasl = { mechanism: 'scram-sha-512', username: USER, password_file: volume.pathOf('kafka') };
   const kafka = { brokers, replication_factor: 3, tls: { enabled: true, ...tls }, sasl };
-  write('tandem.yaml', {
+  const own = JSON.stringify({
     web: { config_file: 'web.yml', allowed_hosts: ['127.0.0.1'], allowed_origins: [] },
     stream: { driver: 'kafka', partitions: PARTITIONS, kafka },
     lease: { driver: 'redis', redis: { url: redis, password_file: volume.pathOf('redis'), tls } },
@@ -53,6 +54,7 @@ export function configure(dir: string, volume: SecretVolume, { brokers, redis, s
     rollup: { rule_files: ['rules.yml'], alerting: { enabled: true } },
     forward: { targets: [{ name: 'store', url: store, ...http('store') }] },
   });
+  writeFileSync(join(dir, 'tandem.yaml'), inProduction(own));
   write('web.yml', {
     tls_server_config: { cert_file: volume.pathOf('server.crt'), key_file: volume.pathOf('server.key') },
   });

@@ -12,7 +12,7 @@ import { type ApiServer, kubernetes, startApiServer } from './api-server.ts';
 import { helm, HELM_FOLDER, NAMESPACE, parseManifests, type Release, render, runHelm } from './chart.ts';
 import { customResources, readDefinitions } from './custom-resources.ts';
 import { type Manifest, ofKind, type Workload, workloadsOf } from './manifests.ts';
-import { EVERYTHING, RELEASES, stackValues, yamlBlocksOf } from './releases.ts';
+import { EVERYTHING, productionValues, RELEASES, stackValues, yamlBlocksOf } from './releases.ts';
 
 const describeWith = await requires(helm, kubernetes, customResources);
 
@@ -107,6 +107,10 @@ describeWith('on an API server that enforces the restricted Pod Security Standar
   describe('the manifests and their pods are admitted without a warning', () => {
     test.each(Object.entries(RELEASES))('with %s', async (_title, release) => {
       expect(await objectionsTo(await render(release))).toEqual([]);
+    });
+
+    test.each(['embedded', 'kafka'] as const)('with the production values for the log %s', async (log) => {
+      expect(await objectionsTo(await render({ values: productionValues(log) }))).toEqual([]);
     });
 
     test('with the port for senders', async () => {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { ROOT } from '@tandem/testing';
 import { parse } from 'yaml';
 
+import { type LogName, productionFile, withRulesAndAlerts } from '../../../harness/stage/production.ts';
 import type { Release } from './chart.ts';
 
 export const ON = { enabled: true };
@@ -17,6 +18,7 @@ const RESTRICTED = { allowPrivilegeEscalation: false, capabilities: { drop: ['AL
 export const EVERYTHING = {
   image: { repository: 'tandem', digest: `sha256:${'0'.repeat(64)}`, pullSecrets: ['registry'] },
   config: { stream: { partitions: 16 } },
+  commonLabels: { owner: 'metrics' },
   existingConfigMaps: ['on'],
   rackLabel: 'topology.kubernetes.io/zone',
   pod: {
@@ -28,6 +30,7 @@ export const EVERYTHING = {
     tolerations: [{ operator: 'Exists' }],
     topologySpreadConstraints: [
       { maxSkew: 1, topologyKey: 'rack', whenUnsatisfiable: 'DoNotSchedule', labelSelector: {} },
+      { maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable: 'DoNotSchedule' },
     ],
     priorityClassName: 'high',
   },
@@ -69,6 +72,11 @@ export const RELEASES: Record<string, Release> = {
   'the longest release name': { example: 'split', name: 'x'.repeat(53) },
   'every option': { example: 'split', values: EVERYTHING },
 };
+
+/** The shipped values for production, with rules and notifications. */
+export function productionValues(log: LogName): object {
+  return parse(withRulesAndAlerts(productionFile(log, 'values.yaml'))) as object;
+}
 
 export function yamlBlocksOf(page: string): object[] {
   return [...readFileSync(page, 'utf8').matchAll(/```yaml\n(.*?)```/gs)].map(([, text = '']) => parse(text) as object);

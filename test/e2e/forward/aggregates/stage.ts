@@ -7,6 +7,7 @@ import { REPLICA_LABEL } from '../../../harness/data/samples.ts';
 import { TcpProxy } from '../../../harness/servers/tcp-proxy.ts';
 import { runAllSteps, settleAll, withCleanup } from '../../../harness/stage/cleanup.ts';
 import { FAST_DISCOVERY } from '../../../harness/stage/prometheus.ts';
+import { inProduction } from '../../../harness/stage/production.ts';
 import { untilElected, untilSeen } from '../../../harness/stage/tandem-api.ts';
 import { CLUSTER, type Plan, WEB, WITHOUT } from './plan.ts';
 import { Pods } from './pods.ts';
@@ -109,13 +110,19 @@ function writeUrlOf({ url }: Pick<Peer, 'url'>): string {
   return `${url}/api/v1/write`;
 }
 
-function tandemConfig({ dedup, aggregateMs }: Plan, raw: Peer, reduced: Peer, selectors: readonly string[]): string {
+function tandemConfig(
+  { dedup, aggregateMs, isProduction }: Plan,
+  raw: Peer,
+  reduced: Peer,
+  selectors: readonly string[],
+): string {
   const aggregate = selectors.map((selector) => ({ match: [selector], without: WITHOUT }));
   const targets = [
     { name: 'raw', url: writeUrlOf(raw) },
     { name: 'reduced', url: writeUrlOf(reduced), aggregate_interval: `${aggregateMs}ms`, aggregate },
   ];
-  return JSON.stringify({ web: { enable_lifecycle: true }, dedup, forward: { targets } });
+  const own = JSON.stringify({ web: { enable_lifecycle: true }, dedup, forward: { targets } });
+  return isProduction === true ? inProduction(own) : own;
 }
 
 function replicaConfig(plan: Plan, replica: string, pods: Pods, aggregators: readonly Aggregator[]): string {

@@ -1,0 +1,26 @@
+# Tandem in production on one machine. Fill in the lines that say YOURS.
+web:
+  external_url: https://tandem.example.org:9460/ # YOURS
+  allowed_hosts: [tandem.example.org] # YOURS: every name under which browsers and scrapes reach Tandem
+  allowed_origins: []
+  config_file: web.yml
+  steering_users: [admin]
+  sending_users: [prometheus]
+storage:
+  path: /var/lib/tandem
+  when_full: drop-oldest # a store that stays down loses its oldest samples, and everything else goes on
+stream:
+  encoding: compact
+forward:
+  targets:
+    - name: store
+      url: https://store.example.org/api/v1/write # YOURS
+      basic_auth: { username: tandem, password_file: store.password } # YOURS
+
+# For rules and notifications, remove the # from these lines.
+#rollup:
+#  rule_files: ['*.rules.yml']
+#  alerting: { enabled: true }
+#alerts:
+#  config_file: alertmanager.yml
+#  drop_labels: [__replica__]

@@ -1,0 +1,41 @@
+# Tandem in production as one pod on a volume. Fill in the lines that say YOURS.
+mode: single
+image:
+  repository: registry.example.org/tandem # YOURS
+existingSecrets: [tandem-credentials]
+
+# Only pods of this namespace reach Tandem. Add the namespaces of other senders to networkPolicy.clients.
+networkPolicy: { enabled: true }
+
+# These two, and config.dedup.labels, are for the Prometheus Operator. Give them the labels that it selects by.
+serviceMonitor: { enabled: true, labels: { release: kube-prometheus-stack } }
+prometheusRule: { enabled: true, labels: { release: kube-prometheus-stack } }
+
+# These sizes are for up to a million series.
+pod:
+  resources: { requests: { cpu: '1', memory: 1Gi } }
+persistence: { size: 50Gi }
+
+config:
+  web:
+    external_url: https://tandem.example.org/ # YOURS: the base of links in notifications
+  storage:
+    when_full: drop-oldest # a store that stays down loses its oldest samples, and everything else goes on
+  stream:
+    encoding: compact
+  dedup:
+    labels: prometheus-operator
+  forward:
+    targets:
+      - name: store
+        url: https://store.example.org/api/v1/write # YOURS
+        basic_auth:
+          username: tandem # YOURS
+          password_file: /etc/tandem/secrets/tandem-credentials/store.password
+
+# For rules and notifications, remove the # from these lines, and put your rule files under files.
+#  rollup:
+#    rule_files: ['*.rules.yml']
+#    alerting: { enabled: true }
+#  alerts:
+#    config_file: /etc/tandem/secrets/tandem-credentials/alertmanager.yml

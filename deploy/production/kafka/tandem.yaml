@@ -1,0 +1,34 @@
+# Tandem in production on Kafka and Redis, the same on every machine. Fill in the lines that say YOURS.
+web:
+  external_url: https://tandem.example.org:9460/ # YOURS
+  allowed_hosts: [tandem.example.org] # YOURS: every name under which browsers and scrapes reach Tandem
+  allowed_origins: []
+  config_file: web.yml
+  steering_users: [admin]
+  sending_users: [prometheus]
+storage:
+  path: /var/lib/tandem # for copies of the silences and of the last good configuration
+stream:
+  driver: kafka
+  encoding: compact
+  kafka:
+    brokers: [kafka.example.org:9093] # YOURS
+    replication_factor: 3
+    tls: { enabled: true }
+    sasl: { mechanism: scram-sha-512, username: tandem, password_file: kafka.password } # YOURS
+lease:
+  driver: redis
+  redis: { url: 'rediss://redis.example.org:6379', password_file: redis.password } # YOURS
+forward:
+  targets:
+    - name: store
+      url: https://store.example.org/api/v1/write # YOURS
+      basic_auth: { username: tandem, password_file: store.password } # YOURS
+
+# For rules and notifications, remove the # from these lines.
+#rollup:
+#  rule_files: ['*.rules.yml']
+#  alerting: { enabled: true }
+#alerts:
+#  config_file: alertmanager.yml
+#  drop_labels: [__replica__]
