@@ -30,7 +30,7 @@ export function topicsPage(): Page {
     '## Other records\n',
     ...settings.flatMap(({ name }) => othersOf(name as TopicId)),
     '## Headers\n',
-    'Times are Unix milliseconds. `since` is the first [build](../run/upgrading.md#earlier-builds) that wrote a header.\n',
+    'Times are Unix milliseconds. `since` is the first [build](../run/earlier-builds.md) that wrote a header.\n',
     ...Object.values<HeaderGroup>({ ...HEADER_GROUPS, progress }).flatMap(headersIn),
   ]);
 }
