@@ -97,10 +97,14 @@ export class AlertBoard {
     for (const [id, lanes] of this.#groups) {
       for (const [cluster, group] of lanes) {
         const { newest } = group;
-        // A group that was removed while no instance ran has no final snapshot.
-        if (group.isLate(nowMs) && nowMs - newest.appendedAtMs > 2 * newest.intervalMs && !isConfigured(newest)) {
+        const isLate = group.isLate(nowMs);
+        const isRemoved = (isLate || group.announced.size > 0) && !isConfigured(newest);
+        // A group that was removed while no instance ran has no final snapshot. After a reload it runs for a while.
+        const hasEnded = isRemoved && isLate && !this.isStopped(group, nowMs);
+        if (hasEnded && nowMs - newest.appendedAtMs > 2 * newest.intervalMs) {
           group.add({ ...newest, timeMs: newest.timeMs + 1, isFinal: true, rules: [], appendedAtMs: nowMs });
         }
+        if (isRemoved) group.handOver();
         group.tick(nowMs, nowMs - RESOLVED_RETENTION_MS, LOOKBACK_MS + silence.hold);
         if (newest.rules.length > 0 && this.isStopped(group, nowMs))
           group.hold(nowMs, (key) => isConfigured(newest, key));

@@ -139,6 +139,23 @@ export class AnnouncedAlerts {
     }
   }
 
+  /** Forgets the alerts of a removed group that another one has evaluated since, and may have resolved. */
+  handOver(): void {
+    for (const [key, known] of this.announced) {
+      const later = this.#homesOf(known).filter(
+        ({ lane }) => (lane?.present.timeMs ?? -Infinity) > this.#newest.timeMs,
+      );
+      if (known.endedAtMs === undefined) this.#leaveTo(later, key, known);
+    }
+  }
+
+  /** Forgets an alert if one of some groups goes on with it. */
+  #leaveTo(homes: readonly NewHome[], key: string, { alert }: Announced): void {
+    if (!homes.some(({ lane }) => lane !== undefined && continues(lane.#shown.get(key)?.alert, alert))) return;
+    this.announced.delete(key);
+    this.#shown.delete(key);
+  }
+
   /**
    * @param forgetBeforeMs alerts that ended earlier are forgotten
    * @param stopMs the longest time for which a cluster's clock stands still
@@ -154,10 +171,8 @@ export class AnnouncedAlerts {
       if (known.awaitsCluster) this.heldAtMs = nowMs;
       const awayMs = known.endedAtMs === undefined ? nowMs - (known.leftAtMs ?? nowMs) : 0;
       known.isUnlisted = awayMs > HANDOVER_MS && !homes.some((home) => hasFiring(home, key));
-      if (homes.some(({ lane }) => lane !== undefined && continues(lane.#shown.get(key)?.alert, known.alert))) {
-        this.announced.delete(key);
-        this.#shown.delete(key);
-      } else if ((known.endedAtMs ?? Infinity) < forgetBeforeMs || (known.isUnlisted && awayMs > stopMs))
+      if (homes.length > 0) this.#leaveTo(homes, key, known);
+      if ((known.endedAtMs ?? Infinity) < forgetBeforeMs || (known.isUnlisted && awayMs > stopMs))
         this.announced.delete(key);
     }
   }

@@ -2,6 +2,8 @@
 const JITTER_MS = 10_000;
 /** An evaluation that is this much later than usual, beyond an interval, still ends a catch-up. */
 const CLOSE_MS = 1000;
+/** Rollup waits up to this much longer, beyond an interval, from the moment at which it finds a cluster behind. */
+const SLIP_MS = 30_000;
 /** A new group whose first evaluation is later than this may be working through a backlog. */
 const FIRST_DELAY_MS = 20_000;
 /** The usual delay may grow by this share of the time that passes. */
@@ -64,6 +66,7 @@ export class Pace {
     const excessMs = delayOf(arrival) - this.#usualDelayMs - intervalMs;
     // Waiting for a series that ends is routine, and must cost no page.
     if (excessMs < CLOSE_MS || appendedAtMs - dueAtMs < JITTER_MS) this.#window = undefined;
+    else if (excessMs > JITTER_MS && this.#isSlippingWith(arrival)) this.#lagBy(delayOf(arrival));
     else if (excessMs > JITTER_MS) this.#window ??= { startMs: appendedAtMs, timeMs };
     const driftMs = this.isCatchingUp ? 0 : (timeMs - this.#newest.timeMs) * DRIFT;
     this.#usualDelayMs = Math.min(delayOf(arrival), this.#usualDelayMs + driftMs);
@@ -81,8 +84,16 @@ export class Pace {
     if (elapsedMs < Math.min(wantedMs, WINDOW_MS.max)) return;
     const isGaining = timeMs - this.#window.timeMs > elapsedMs * CATCH_UP_SPEED;
     this.#window = isGaining ? { startMs: nowMs, timeMs } : undefined;
-    if (isGaining) return;
-    const delayMs = delayOf(this.#newest);
+    if (!isGaining) this.#lagBy(delayOf(this.#newest));
+  }
+
+  /** Evaluations that fall behind little by little have not stood still, so they have no backlog to work through. */
+  #isSlippingWith(arrival: Arrival): boolean {
+    const slipMs = delayOf(arrival) - delayOf(this.#newest);
+    return !this.isCatchingUp && slipMs >= 0 && slipMs <= arrival.intervalMs + SLIP_MS;
+  }
+
+  #lagBy(delayMs: number): void {
     if (this.#isKnown) this.#lag = { earlierMs: this.#lag?.earlierMs ?? this.#usualDelayMs, delayMs };
     this.#isKnown = true;
     this.#usualDelayMs = delayMs;

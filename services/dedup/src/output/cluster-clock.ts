@@ -41,10 +41,9 @@ class SlowestQueue {
   }
 
   /** Returns false for samples that it has long passed: series whose timestamps are always old, or stale markers. */
-  note(timeMs: number, gapMs: number, limitMs = Infinity): boolean {
+  note(timeMs: number, passedMs: number, limitMs = Infinity): boolean {
     const marks = this.#marks;
-    // After a pause, the queues resume one by one again.
-    this.#atMs += Math.min(gapMs, RETRY_MS / 2);
+    this.#atMs += passedMs;
     if (timeMs <= this.reachedMs - LATE_MS) return false;
     const atMs = Math.ceil(this.#atMs / 250) * 250;
     while ((marks.at(-1)?.timeMs ?? -Infinity) >= timeMs) marks.pop();
@@ -163,8 +162,9 @@ export class ClusterClock {
     const isShare = isBeside || isRest;
     if (isShare) backlog.lateAtMs = nowMs;
     const queueMs = isShare ? stretch.fromMs : timeMs;
-    backlog.prompt.note(queueMs, open === undefined ? 0 : gapMs, heldMs);
-    if (!backlog.patient.note(queueMs, open === undefined ? 0 : gapMs)) return;
+    const passedMs = open === undefined ? 0 : sendingTimeOf(gapMs, stretch.fromMs - beforeMs);
+    backlog.prompt.note(queueMs, passedMs, heldMs);
+    if (!backlog.patient.note(queueMs, passedMs)) return;
     if ((isLate || isRest) && !isBeside) backlog.last = stretch;
     if (isRest) backlog.restFromMs = -Infinity;
     if (!isLate || this.#isAlwaysOld(ageMs)) return;
@@ -237,6 +237,15 @@ function backlogFrom(fromMs: number, nowMs: number): Backlog {
     isHeld: false,
     lag: { sinceMs: nowMs, leastMs: Infinity, beforeMs: -Infinity },
   };
+}
+
+/**
+ * Returns for how much of the time between two records the sender's other queues could have sent. A gap of 20 s counts
+ * in full if the sender scraped nothing for 15 s. Otherwise it is a pause, after which the queues resume one by one.
+ */
+function sendingTimeOf(gapMs: number, idleMs: number): number {
+  const isExplained = idleMs > 0 && gapMs <= 2 * idleMs + RETRY_MS;
+  return isExplained ? gapMs : Math.min(gapMs, RETRY_MS / 2);
 }
 
 function isNear(oneMs: number, otherMs: number): boolean {

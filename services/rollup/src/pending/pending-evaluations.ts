@@ -4,6 +4,7 @@ import { hasLanePerCluster, lastTick, nextTick, type PlannedGroup } from '@tande
 import {
   ALL_SENDERS,
   clusterOf,
+  isRecordingLane,
   joinPositions,
   type Lane,
   laneOf,
@@ -105,6 +106,8 @@ export class PendingEvaluations {
   readonly #waiting = new Map<number, Pending>();
   /** What each source partition has sent in full. All positions here name their recording lanes. */
   readonly #sent: Position[];
+  /** Where each source stood after the first of its steps that this owner has read. */
+  readonly #firstRead = new Map<number, Position>();
   /** It is set until the first tick is known. */
   #firstSteps: FirstSteps | undefined;
   /** The records of the step that each source is sending, with the first one's offset. */
@@ -157,6 +160,7 @@ export class PendingEvaluations {
     this.#activeMs += Math.min(Math.max(0, appendedMs - this.#appendedMs), this.#limits.timeoutMs / 4);
     this.#appendedMs = appendedMs;
     if (this.#firstSteps?.note(partials, position, offset) === true) this.#takeBack(source, -Infinity);
+    if (this.#isReplaying) this.#expectAgain(partials, position);
     const before = this.#sent[source] ?? levelAt(-Infinity);
     const isNew = (lane: Lane): boolean =>
       timeMs > Math.max(timeOf(before, lane), timeOf(this.#done, lane)) && timeMs <= timeOf(position, lane);
@@ -187,6 +191,25 @@ export class PendingEvaluations {
     return { complete, skipped: skipped + firstSteps.skippedBefore(start) };
   }
 
+  /** Whether a source has yet to reach the last recorded tick. An earlier owner has dealt with all before that. */
+  get #isReplaying(): boolean {
+    return this.#reachedMs < this.#recordedMs;
+  }
+
+  /**
+   * A replay can begin with steps that an earlier owner has taken back. If a source began a version after 12:03 at a
+   * reload, and after 12:02 at a restart, its first steps must not count as having sent the minute in between.
+   */
+  #expectAgain({ source, since }: SourcePartials, position: Position): void {
+    const first = entryOf(this.#firstRead, source, () => position);
+    const sent = this.#sent[source];
+    if (since === undefined || sent === undefined) return;
+    const owed = [...withRecordingLanes(since).behind].filter(
+      ([lane, lastMs]) => isRecordingLane(lane) && lastMs < Math.min(timeOf(first, lane), timeOf(sent, lane)),
+    );
+    this.#sent[source] = { atMs: sent.atMs, behind: new Map([...sent.behind, ...owed]) };
+  }
+
   /** Forgets what a source has sent for the ticks after a time. */
   #takeBack(source: number, timeMs: number): void {
     this.#sent[source] = notAfter(this.#sent[source] ?? levelAt(timeMs), timeMs);
@@ -208,6 +231,8 @@ export class PendingEvaluations {
   }
 
   #keep(records: readonly SourcePartials[], from: number, isNew: (lane: Lane) => boolean): void {
+    // The first copy counts. Only a lane's first record in this step can tell whether there is one.
+    const isRepeated = new Map<Lane, boolean>();
     for (const { source, timeMs, tenants, missing = [] } of records) {
       for (const [lane, leaves] of hasLanePerCluster(this.#planned) ? byCluster(tenants) : tenants) {
         const pass = passIn(lane, isNew);
@@ -215,7 +240,9 @@ export class PendingEvaluations {
         const { shares, live } = this.#pendingAt(timeMs, from);
         const areAllMissing = records.some((record) => record.missing?.has(laneOf(lane, ALL_SENDERS)) === true);
         if (pass !== 'recording' && !areAllMissing) live.add(lane);
-        entryOf(shares, lane, () => []).push({ source, leaves, pass });
+        const known = entryOf(shares, lane, () => []);
+        const hasCopy = (): boolean => known.some((share) => share.source === source && share.pass !== 'provisional');
+        if (pass !== 'recording' || !entryOf(isRepeated, lane, hasCopy)) known.push({ source, leaves, pass });
       }
       for (const [cluster, lastSeenMs] of missing)
         if (isNew(this.#laneOf(cluster))) this.#pendingAt(timeMs, from).missing.set(cluster, lastSeenMs);
@@ -246,7 +273,7 @@ export class PendingEvaluations {
 
   /** Returns the complete evaluations, each lane's oldest first, and skips any that can no longer complete. */
   #settle(advanced: Iterable<Lane>): Progress {
-    const complete = this.#catchUp(advanced);
+    const complete = this.#isReplaying ? [] : this.#catchUp(advanced);
     let skipped = 0;
     const reachedMs = this.#reachedMs;
     const ahead = [...this.#waiting].filter(([timeMs]) => timeMs > this.#done.atMs).sort(([a], [b]) => a - b);

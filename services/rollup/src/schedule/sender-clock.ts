@@ -78,6 +78,11 @@ export class SenderClock {
     return this.#flow.state === 'behind';
   }
 
+  /** When the first record of its backlog arrived, or ∞ if it has none. */
+  get behindSinceMs(): number {
+    return this.#flow.state === 'behind' ? this.#flow.sinceMs : Infinity;
+  }
+
   /** Its newest timestamp, but no later than the arrival. */
   get newestMs(): number {
     return this.#heard.newestMs;

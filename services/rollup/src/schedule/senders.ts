@@ -146,10 +146,10 @@ export class Senders {
       const recordedMs = recordedOf(tenant);
       if (recordedMs.length === 0) continue;
       this.#workedMs = Math.max(this.#workedMs, ...recordedMs);
-      // In a replay, the pause of a partition's only sender looks like an outage, unless the results went on in it.
-      const wasAway = this.resumedMs - Math.max(...recordedMs) > PAUSE_MS;
       for (const sender of senders) {
         sender.passedMs = Math.min(...recordedMs);
+        // In a replay, the pause of a partition's only sender looks like an outage, unless the results went on in it.
+        const wasAway = Math.min(this.resumedMs, sender.behindSinceMs) - Math.max(...recordedMs) > PAUSE_MS;
         const lagsAlone = sender.hasBacklog && !wasAway;
         if (lagsAlone || sender.isBehind(Math.max(...recordedMs))) sender.owesOutage = false;
       }

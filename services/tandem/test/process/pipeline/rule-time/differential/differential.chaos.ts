@@ -6,8 +6,8 @@ import { DAMAGES } from './damages.ts';
 import { judge } from './judge.ts';
 import { type DifferentialRun, play } from './play.ts';
 
-/** In 7303, Tandem restarts while an agent lags. In 7305, it restarts and reloads while a cluster is silent. */
-const HARD_SEEDS = [7303, 7305];
+/** In these, Tandem restarts or reloads while clusters lag or are silent. */
+const HARD_SEEDS = [1, 2, 7303, 7305, 7370, 7419, 7486, 7495];
 const SEEDS = [...HARD_SEEDS, ...Array.from({ length: testRuns(4) }, (_, run) => testSeed() + run)];
 
 // The ranges of Prometheus 2 include their start, which gives other sums.
