@@ -37,6 +37,7 @@ export class LeafSelections {
       leaves: leaves.map(({ id }) => id),
       share,
       intervalMs: 0,
+      hasOwnTimestamps: false,
       nextMs: -Infinity,
       isLeftOut,
       sender,

@@ -26,6 +26,12 @@ export interface Evaluation {
   readonly timeMs: number;
 }
 
+/** The last evaluation of a group in a lane. */
+export interface EmittedEvaluation extends Evaluation {
+  /** How far the lane's recording rules have come, Unix ms. */
+  readonly recordedMs: number;
+}
+
 /** A tick of a group for some of its lanes. */
 export interface TickStep extends Evaluation {
   readonly linked: LinkedGroups;
@@ -251,11 +257,12 @@ export class Schedule {
   }
 
   /** Returns the last evaluation of each group that has already evaluated a cluster at or after a time. */
-  emittedSince(timeMs: number, tenant: string, cluster: string): readonly Evaluation[] {
+  emittedSince(timeMs: number, tenant: string, cluster: string): readonly EmittedEvaluation[] {
     return [...this.#positions].flatMap(([group, position]) => {
       const lane = group.laneScheme.laneOf(tenant, cluster);
-      const lastMs = timeOf(position, hasAlertingRules(group) ? lane : recordingLaneOf(lane));
-      return lastMs >= timeMs && !this.#waiting.has(group.id) ? [{ group, timeMs: lastMs }] : [];
+      const recordedMs = timeOf(position, recordingLaneOf(lane));
+      const lastMs = hasAlertingRules(group) ? timeOf(position, lane) : recordedMs;
+      return lastMs >= timeMs && !this.#waiting.has(group.id) ? [{ group, timeMs: lastMs, recordedMs }] : [];
     });
   }
 

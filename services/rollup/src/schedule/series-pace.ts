@@ -1,5 +1,8 @@
+import type { Label } from '@tandem/prometheus/series';
 import { copiedInto } from '@tandem/promql/window';
 import { LOOKBACK_MS } from '@tandem/rules/groups';
+
+import { OwnTimestamps } from './own-timestamps.ts';
 
 interface SeriesSender {
   readonly kind: string;
@@ -18,6 +21,8 @@ export interface Selection {
   readonly isLeftOut: (lastMs: number, intervalMs: number) => boolean;
   /** The interval that one of them showed last, or 0. A series with a single sample is assumed to have it. */
   intervalMs: number;
+  /** Whether the exporter of any of them sets the timestamps. */
+  hasOwnTimestamps: boolean;
   /** None of them has another sample to come before this time, Unix ms. {@link SeriesPace.survey} lowers it. */
   nextMs: number;
 }
@@ -36,6 +41,7 @@ export class SeriesPace {
   #lows = new Int32Array(1);
   #ended = new Uint8Array(1);
   readonly #selections: (Selection | undefined)[] = [];
+  readonly #ownTimestamps = new OwnTimestamps();
 
   /** Returns `undefined` if the series has yet to be opened. */
   senderOf(series: number, low: number): SeriesSender | undefined {
@@ -53,7 +59,17 @@ export class SeriesPace {
     while (this.#selections.length < series) this.#selections.push(undefined);
     this.#selections[series] = selection;
     this.#lows[series] = low;
+    this.#ownTimestamps.open(series);
     this.#numbers.set([-Infinity, Infinity, Infinity, NaN], series * FIELDS);
+  }
+
+  /** Checks whether a series needs {@link place}. Most never do, which spares decoding their labels. */
+  lacksFamily(series: number): boolean {
+    return this.#selections[series]?.hasOwnTimestamps === true && this.#ownTimestamps.lacksFamily(series);
+  }
+
+  place(series: number, cluster: string, labels: readonly Label[]): void {
+    this.#ownTimestamps.place(series, cluster, labels);
   }
 
   /** Expects no more samples of a series. */
@@ -73,7 +89,10 @@ export class SeriesPace {
     if (!Number.isNaN(value)) numbers[at + VALUE] = value;
     this.#ended[series] = 0;
     const selection = this.#selections[series];
-    if (selection !== undefined && distanceMs !== Infinity) selection.intervalMs = Math.min(distanceMs, earlierMs);
+    if (selection === undefined || distanceMs === Infinity) return;
+    selection.intervalMs = Math.min(distanceMs, earlierMs);
+    if (earlierMs !== Infinity) this.#ownTimestamps.note(series, distanceMs, earlierMs);
+    selection.hasOwnTimestamps ||= this.#ownTimestamps.areSure(series);
   }
 
   /** Notes that the sample at a time was a stale marker, after which no other is expected. */
@@ -88,25 +107,45 @@ export class SeriesPace {
     return Number.isNaN(value) ? undefined : { timeMs, value };
   }
 
-  /** Lowers `nextMs` of every selection. A series that stops without a marker is expected for the lookback. */
+  /**
+   * Lowers `nextMs` of every selection. A series that stops without a marker is expected for the lookback. One with its
+   * own timestamps is as far as its family, and is given up when the watermark passes that.
+   */
   survey(): void {
+    const familiesMs = this.#newestOfFamilies();
     const numbers = this.#numbers;
     for (let series = 0, at = 0; series < this.#selections.length; series++, at += FIELDS) {
       const selection = this.#selections[series];
       if (selection === undefined || this.#ended[series] === 1) continue;
       const lastMs = numbers[at + LAST] ?? -Infinity;
+      const family = this.#ownTimestamps.familyOf(series);
+      const familyMs = family === undefined ? undefined : familiesMs.get(family);
       const shownMs = Math.min(numbers[at + DISTANCE] ?? Infinity, numbers[at + EARLIER_DISTANCE] ?? Infinity);
       const intervalMs = shownMs === Infinity ? selection.intervalMs : shownMs;
-      const isStale = lastMs + intervalMs + LOOKBACK_MS <= selection.sender.watermarkMs;
+      const isStale = Math.min(lastMs + LOOKBACK_MS, familyMs ?? Infinity) + intervalMs <= selection.sender.watermarkMs;
       if (isStale || selection.isLeftOut(lastMs, intervalMs)) continue;
       const markerMs = Math.max(lastMs + 1, selection.sender.heldMarkerMs);
-      selection.nextMs = Math.min(selection.nextMs, lastMs + selection.share * intervalMs, markerMs);
+      const dueMs = Math.max(lastMs + selection.share * intervalMs, familyMs ?? -Infinity);
+      selection.nextMs = Math.min(selection.nextMs, dueMs, markerMs);
     }
+  }
+
+  /** Returns the newest sample of each family with its own timestamps, Unix ms. */
+  #newestOfFamilies(): ReadonlyMap<number, number> {
+    const newestMs = new Map<number, number>();
+    for (let series = 0; series < this.#selections.length; series++) {
+      const family = this.#ownTimestamps.familyOf(series);
+      if (family === undefined || !this.#ownTimestamps.areSure(series)) continue;
+      const lastMs = this.#numbers[series * FIELDS + LAST] ?? -Infinity;
+      newestMs.set(family, Math.max(lastMs, newestMs.get(family) ?? lastMs));
+    }
+    return newestMs;
   }
 
   #grow(size: number): void {
     this.#numbers = copiedInto(new Float64Array(size * FIELDS), this.#numbers);
     this.#lows = copiedInto(new Int32Array(size), this.#lows);
     this.#ended = copiedInto(new Uint8Array(size), this.#ended);
+    this.#ownTimestamps.grow(size);
   }
 }

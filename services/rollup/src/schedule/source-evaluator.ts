@@ -27,7 +27,7 @@ import {
 import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
 import { LateTotals } from './late-totals.ts';
 import { isAwaited } from './linked-groups.ts';
-import { type Evaluation, Schedule, type SourceProgress, type TickStep } from './schedule.ts';
+import { type EmittedEvaluation, type Evaluation, Schedule, type SourceProgress, type TickStep } from './schedule.ts';
 import type { LastSeen, SenderClock } from './sender-clock.ts';
 import { Senders } from './senders.ts';
 import type { Wait } from './waits.ts';
@@ -53,7 +53,7 @@ export interface DueEvaluation extends TickStep {
 
 /** The reasons of further lanes are left out, to keep the records small. */
 const MAX_WAITS = 20;
-const NONE: readonly Evaluation[] = [];
+const NONE: readonly EmittedEvaluation[] = [];
 const BY_WATERMARK: Waiting = {
   isEarly: false,
   watermarkDelayMs: 0,
@@ -116,7 +116,7 @@ export class SourceEvaluator {
   }
 
   /** Returns the last evaluation of each group for which a sample is late, because that one should have covered it. */
-  missedBy(tenant: string, stage: SourceStage, series: number, timeMs: number): readonly Evaluation[] {
+  missedBy(tenant: string, stage: SourceStage, series: number, timeMs: number): readonly EmittedEvaluation[] {
     if (timeMs > this.#schedule.newestMs) return NONE;
     const emitted = this.#schedule.emittedSince(timeMs, tenant, stage.clusterOf(series));
     if (emitted.length === 0) return NONE;

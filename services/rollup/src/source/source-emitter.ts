@@ -1,13 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { isEvaluation } from '@tandem/rules/groups';
-import { isRecordingLane } from '@tandem/rules/lanes';
 
 import type { LongWindows } from '../long-windows/long-windows.ts';
 import type { Horizon, Waiting } from '../schedule/lane-clocks.ts';
-import type { SenderName } from '../schedule/sender-clock.ts';
-import { LACKING_MS } from '../schedule/senders.ts';
 import type { DueEvaluation } from '../schedule/source-evaluator.ts';
+import { noteLacking } from './incomplete.ts';
 import { keptOf } from './kept-windows.ts';
 import type { Losses } from './losses.ts';
 import type { Present } from './present.ts';
@@ -91,18 +89,4 @@ export class SourceEmitter {
     // Either way, other partitions get their turn between evaluations.
     await (commits.outbox.isFull ? commits.midway() : nextTurn());
   }
-}
-
-/** Marks and returns the senders that a group reads and that have not come as far as its evaluation. */
-function noteLacking({ group, timeMs, senders, lanes }: DueEvaluation): Iterable<SenderName> {
-  // The step of the alerts has counted what a later one for the recording rules lacks.
-  if (lanes.every(isRecordingLane)) return [];
-  const lacking = new Map<string, SenderName>();
-  for (const sender of senders.filter(({ standing }) => standing !== 'retired')) {
-    if (!sender.isBehind(timeMs) || sender.heardAtMs + LACKING_MS < timeMs || sender.readBy(group).length === 0)
-      continue;
-    sender.missedMs.set(group.id, timeMs);
-    lacking.set(JSON.stringify(sender.name), sender.name);
-  }
-  return lacking.values();
 }

@@ -6,6 +6,7 @@ import { type SourceStage, UNSELECTED } from '@tandem/rules/evaluate';
 import { readerInto } from '../records/stage-reader.ts';
 import type { SenderClock } from '../schedule/sender-clock.ts';
 import type { SourceEvaluator } from '../schedule/source-evaluator.ts';
+import { isMissedBy } from './incomplete.ts';
 import type { SourceObserver } from './source-observer.ts';
 
 interface TimedReaderOptions {
@@ -33,10 +34,12 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
   /** Labels can only be decoded when their series begins. */
   let name: { readonly fingerprint: string; readonly labels: readonly Label[] } | undefined;
   const reportLate = (series: number, timeMs: number): void => {
-    for (const { group, timeMs: evaluatedMs } of evaluator.missedBy(tenant, stage, series, timeMs)) {
+    for (const evaluation of evaluator.missedBy(tenant, stage, series, timeMs)) {
+      const { group, timeMs: evaluatedMs } = evaluation;
       observer?.late(group.id);
       // Alerts do not wait for a series that ends, or for a standby, so that is no fault of the cluster.
-      if ((isMarker || isFill) && !evaluator.isExact(group)) continue;
+      const isRoutine = (): boolean => isMarker || isFill || !isMissedBy(evaluation, timeMs, stage.leavesOf(series));
+      if (!evaluator.isExact(group) && isRoutine()) continue;
       if (sender.missedMs.get(group.id) !== evaluatedMs) observer?.incomplete(sender.name);
       sender.missedMs.set(group.id, evaluatedMs);
       if (name === undefined) continue;
@@ -72,6 +75,7 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
       const series = reader.series(high, low, labels);
       if (series === UNSELECTED) return series;
       if (pace.senderOf(series, low) !== sender) takeUp(series, low);
+      if (pace.lacksFamily(series)) pace.place(series, cluster, sortedLabels(labels()));
       const addsLate = mayAddLate && stage.leavesOf(series).some(({ program }) => program.lateValue !== undefined);
       name = addsLate ? { fingerprint: `${high} ${low}`, labels: sortedLabels(labels()) } : undefined;
       return series;

@@ -43,6 +43,18 @@ describe('with max_delay', () => {
     });
   });
 
+  test('a cluster that fails over is not named, because its recorded values are right', async () => {
+    const stage = stageOf(
+      STEADY.map((queue) => (queue.replica === 'a' ? { ...queue, until: 40 } : { ...queue, arrival: stalled(40, 65) })),
+    );
+    await stage.run(async () => {
+      await stage.passTo(140, 5);
+      await stage.untilRecorded('xs', 70);
+      await expectRight(stage, XS, { from: 5, until: 70, every: EVERY });
+      expect(await stage.metrics.render()).not.toContain('tandem_rollup_incomplete_evaluations_total{');
+    });
+  });
+
   describe('an exporter whose timestamps are ten minutes old', () => {
     const queues = pair('c', 0, [...targets('x', 5, 0), { metric: 'cloud', every: 5, age: 600 }], batched);
 
