@@ -2,7 +2,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { expect } from '@jest/globals';
 import { REQUEST_HEADERS } from '@tandem/remote-write';
 import {
   createCertificates,
@@ -13,7 +12,7 @@ import {
   STOP_TIMEOUT_MS,
   TANDEM,
   tempDir,
-  untilPasses,
+  until,
   withoutTestVariables,
 } from '@tandem/testing';
 import { Agent, fetch, type Response } from 'undici';
@@ -115,15 +114,16 @@ export class ProductionSite {
 
   /** Once the log is compact, both replicas send a sample. Returns the values that the store gets with its password. */
   async deliverPair(): Promise<number[]> {
-    await untilPasses('the compact encoding', async () => {
-      expect(await (await this.ask('prometheus', '/metrics')).text()).toContain('\ntandem_stream_writes_compact 1');
-    });
+    const isCompact = async (): Promise<boolean> =>
+      (await (await this.ask('prometheus', '/metrics')).text()).includes('\ntandem_stream_writes_compact 1');
+    await until(isCompact, { what: 'the compact encoding', intervalMs: 1000 });
     const timestampsMs = [Date.now()];
     for (const [firstValue, replica] of ['a', 'b'].entries()) {
       const body = bodyOf({ metric: 'queue_length', cluster: 'team1', replica, timestampsMs, firstValue });
-      expect((await this.ask('prometheus', '/api/v1/write', body)).ok).toBe(true);
+      const answer = await this.ask('prometheus', '/api/v1/write', body);
+      if (!answer.ok) throw new Error(`cannot write a sample: ${await answer.text()}`);
     }
-    await untilPasses('a sample in the store', () => expect(this.#storedValues()).not.toEqual([]));
+    await until(() => this.#storedValues().length > 0, { what: 'a sample in the store' });
     return this.#storedValues();
   }
 
