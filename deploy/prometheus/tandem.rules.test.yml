@@ -401,7 +401,9 @@ tests:
     interval: 1m
     input_series:
       - series: tandem_ha_tracker_elected_replica_timestamp_seconds{cluster="eu"}
-        values: 0+60x10 600x20
+        values: 0+60x10 600x8 stale
+      - series: tandem_dedup_cluster_silent_seconds{cluster="eu"}
+        values: _x11 60+60x19
       - series: tandem_ha_tracker_elected_replica_timestamp_seconds{cluster="k8s",exported_cluster="us"}
         values: 0+60x10 600x20
       - series: tandem_ha_tracker_elected_replica_timestamp_seconds{cluster="k8s",exported_cluster="healthy"}

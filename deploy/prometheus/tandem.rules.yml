@@ -218,9 +218,12 @@ groups:
       # Where Tandem evaluates alerting rules, its built-in alert of this name pages instead.
       - alert: TandemClusterSilent
         expr: |
-          time() - max by (cluster, namespace, job, user, exported_cluster) (
-            tandem_ha_tracker_elected_replica_timestamp_seconds
-          ) > 180
+          (
+            time() - max by (cluster, namespace, job, user, exported_cluster) (
+              tandem_ha_tracker_elected_replica_timestamp_seconds
+            ) > 180
+            or max by (cluster, namespace, job, user, exported_cluster) (tandem_dedup_cluster_silent_seconds) > 180
+          )
           unless on (cluster, namespace, user, exported_cluster) tandem_rollup_silent_cluster_covered > 0
         for: 2m
         labels: { severity: critical }

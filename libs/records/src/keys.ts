@@ -7,6 +7,8 @@
 //
 // Two stored fields named `cluster` hold a `clusterId`: that of a lease, and that of an override in dedup's settings.
 
+import { partitionOf } from '@tandem/log';
+
 const encoder = new TextEncoder();
 
 /** These characters could make keys collide or hard to read: `/`, `%`, control characters and lone surrogates. */
@@ -39,19 +41,43 @@ export function clusterKey(tenant: string, cluster: string): Uint8Array {
 }
 
 /**
- * Returns `tenant//partition`, the key of series that belong to no HA pair and are partitioned by fingerprint. The
+ * Returns `tenant//partition`, the key of series that belong to no cluster and are partitioned by fingerprint. The
  * empty middle segment keeps it distinct from every cluster key.
  */
 export function unpairedKey(tenant: string, partition: number): Uint8Array {
   return encoder.encode(`${escapeSegment(tenant)}//${partition}`);
 }
 
-const UNPAIRED = /^[^/]+\/\/\d+$/u;
+/**
+ * Returns `tenant//single/cluster` or `tenant//single/cluster/shard`, the key of series that have a cluster and no
+ * replica. They are in the partition that they would have with a replica.
+ */
+export function singleKey(tenant: string, cluster: string, shard?: number): Uint8Array {
+  const suffix = shard === undefined ? '' : `/${shard}`;
+  return encoder.encode(`${escapeSegment(tenant)}//single/${escapeSegment(cluster)}${suffix}`);
+}
+
+const UNPAIRED = /^[^/]+\/\/(\d+)$/u;
+const SINGLE = /^([^/]+)\/\/single\/([^/]+)(\/\d+)?$/u;
 const decoder = new TextDecoder();
 
-/** Recognises an {@link unpairedKey}. Such a key names its partition directly and is not hashed. */
+/** Recognises the keys of series that take part in no election: an {@link unpairedKey} or a {@link singleKey}. */
 export function isUnpairedKey(key: Uint8Array): boolean {
-  return UNPAIRED.test(decoder.decode(key));
+  const text = decoder.decode(key);
+  return UNPAIRED.test(text) || SINGLE.test(text);
+}
+
+/** Returns the cluster in a {@link singleKey}, or `undefined` for any other key. */
+export function singleClusterOf(key: Uint8Array | null): string | undefined {
+  const cluster = SINGLE.exec(decoder.decode(key ?? undefined))?.[2];
+  return cluster === undefined ? undefined : unescapeSegment(cluster);
+}
+
+/** Returns the partition of a body in `samples` and `deduped`. */
+export function partitionOfBody(key: Uint8Array, partitions: number): number {
+  const text = decoder.decode(key);
+  const named = UNPAIRED.exec(text)?.[1];
+  return named === undefined ? partitionOf(encoder.encode(text.replace(SINGLE, '$1/$2$3')), partitions) : Number(named);
 }
 
 /**

@@ -270,6 +270,7 @@ export class DedupService implements Component {
     metrics.queuedTargets.set(sum(merges.map(({ open }) => open.withStanding('queued').length)));
     metrics.leftOutTargets.set(sum(merges.map(({ leftOut }) => leftOut)));
     this.#collectClusters();
+    this.#collectSilences();
     metrics.waitingShards.set(sum(processors.map(({ shards }) => shards.waiting.all)));
     metrics.leasesHeld.set(leases.counts.held);
     metrics.leaseQueue.set(leases.counts.queued);
@@ -283,6 +284,13 @@ export class DedupService implements Component {
       const [user = '', cluster = ''] = clusterId.split('/').map(unescapeSegment);
       suddenGrowth.set({ user, cluster }, gain);
     }
+  }
+
+  #collectSilences(): void {
+    const { silentSeconds } = this.#context.metrics;
+    silentSeconds.reset();
+    for (const { tenant: user, cluster, unheardMs } of [...this.#workers].flatMap((worker) => worker.silences()))
+      if (unheardMs !== undefined) silentSeconds.set({ user, cluster }, unheardMs / 1000);
   }
 
   #collectClusters(): void {

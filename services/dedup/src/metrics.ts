@@ -255,6 +255,11 @@ export const DEDUP_METRICS = {
     help: 'Sum of the size of each such record times the age of its newest sample at the commit.',
   }),
   series: gauge({ name: 'tandem_dedup_series', help: 'Series in the series index.' }),
+  silentSeconds: gauge({
+    name: 'tandem_dedup_cluster_silent_seconds',
+    help: 'For how long a pair or single agent has been silent. The series exists only until the cluster returns, is retired or is forgotten.',
+    labels: CLUSTER,
+  }),
   suddenGrowth: gauge({
     name: 'tandem_dedup_sudden_growth_series',
     overThreads: 'sum',

@@ -29,6 +29,16 @@ export function keyText(key: Uint8Array | null): string {
 }
 
 /**
+ * Returns the key of the series table and the clocks that a body belongs to. All unpaired series of a tenant share one,
+ * because no limit bounds the number of their clusters.
+ */
+export function tableKeyOf(key: Uint8Array | null): string {
+  const text = keyText(key);
+  const unpairedAt = text.indexOf('//');
+  return unpairedAt < 0 ? text : text.slice(0, unpairedAt + 2);
+}
+
+/**
  * Converts a record's headers and size into an election input. Returns `undefined` for a non-HA record.
  *
  * @param timestampMs the partition's clock at the record, Unix ms

@@ -42,6 +42,8 @@ export interface IntakeOptions {
    * the same when the log grows. The default is all of `samples`.
    */
   readonly unpairedPartitions?: () => Promise<number>;
+  /** Says whether series without a replica go to their cluster's partition, as they do by default. */
+  readonly isByCluster?: () => boolean;
   /** The topic whose last records show a clock that went back while ingest was stopped. The default is `samples`. */
   readonly lastTimesTopic?: string;
   /** Without it, no other Tandem is looked for. */
@@ -260,7 +262,8 @@ export class Intake {
         this.#arrivals.recall(timesMs, this.#readClocks()),
       );
       await this.#recalling;
-      this.#planSettings = { ...this.#settings, spread: settings.spread, partitions, unpairedPartitions };
+      const isByCluster = this.#options.isByCluster?.() ?? true;
+      this.#planSettings = { ...this.#settings, spread: settings.spread, partitions, unpairedPartitions, isByCluster };
       return this.#planSettings;
     } catch (error) {
       return { error };

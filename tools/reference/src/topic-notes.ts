@@ -33,7 +33,8 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       record('sender', 'tenant', 'sender', 'A sender that lacks the cluster or replica label'),
     ],
     remarks:
-      'A body of a spread cluster has the key tenant/cluster/shard, one of unpaired series tenant//partition, and ' +
+      'A body of a spread cluster has the key tenant/cluster/shard. Series without a replica have tenant//single/cluster, ' +
+      'also with a shard, and are in the partition of that cluster or shard. Series without a cluster have tenant//partition, and ' +
       'metadata alone has the tenant. It is a snappy block or [compact](formats.md#the-compact-encoding). ' +
       'Dedup appends an empty ' +
       'request while samples wait in an idle partition.\n\n' +
@@ -206,10 +207,10 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     records: [record('', 'layout', '', 'The partitions and spread clusters, in JSON')],
     remarks:
       'It has the partition count set by `tandem topics grow`, the end offsets of earlier layouts and the list of ' +
-      'spread clusters, where `by` is `target` or absent for `series`. A log that is created on Kafka or with spread clusters ' +
-      'starts with such a record. On Kafka it has `isLean`, and the topics of alerts, `instances`, `layout`, ' +
+      'spread clusters, where `by` is `target` or absent for `series`. A new log starts with such a record, which has `isByCluster`. ' +
+      'Without that, series that lack a replica have the key tenant//partition. On Kafka it has `isLean`, and the topics of alerts, `instances`, `layout`, ' +
       '`window-index`, `rule-sets` and the two of aggregates then have one partition each. ' +
-      'A log that is created with over 8 partitions also starts with one, which has `mergePartitions: 8` for `partials` and `rollups`. ' +
+      'A log that is created with over 8 partitions has `mergePartitions: 8` for `partials` and `rollups`. ' +
       'After a change, the topics of samples, elections and rollups get the suffix `.v1`, ' +
       '`.v2` and so on. Earlier topics are still read until their records expire. `tandem log restore` ' +
       'repeats the last record, or writes one without a value, with the header `restored`.',

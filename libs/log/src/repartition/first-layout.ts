@@ -15,7 +15,7 @@ export interface FirstLayoutOptions {
   readonly prefix: string;
   /** The spread clusters that are stored if this creates the log. */
   readonly firstSpread?: readonly SpreadClusterLayout[];
-  /** Whether other tools can change the topics. A new log then always stores how many partitions it has, and is lean. */
+  /** Whether other tools can change the topics. A new log is then lean. */
   readonly hasOtherAdmins?: boolean;
 }
 
@@ -38,9 +38,8 @@ export async function storeFirstLayout(
   if (samples === undefined || clusters === undefined || layout === undefined) return undefined;
   const stored = await readLayout(log, layout.name);
   const isWide = samples.partitions > MAX_MERGE_PARTITIONS;
-  const needsLayout = spread.length > 0 || hasOtherAdmins || isWide;
   // The layout of an attempt that was interrupted is replaced, even by one without a list.
-  if (stored === undefined ? !needsLayout : stored.version > 0) return undefined;
+  if (stored !== undefined && stored.version > 0) return undefined;
   // A log that has only lost one topic is not new.
   const mismatches = await log.checkTopics([samples, clusters]);
   if (mismatches.filter(({ actual }) => actual === 'missing').length < 2) return undefined;
@@ -56,6 +55,7 @@ export async function storeFirstLayout(
     partitions: samples.partitions,
     past: [],
     ...(isLean && { isLean }),
+    isByCluster: true,
     ...(isLimited && { mergePartitions: MAX_MERGE_PARTITIONS }),
     ...(spread.length > 0 && { spread }),
   };

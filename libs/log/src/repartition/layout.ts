@@ -15,6 +15,8 @@ export interface LogLayout {
   readonly spread?: readonly SpreadClusterLayout[];
   /** Set if the topics that hold little have one partition each. Otherwise they have as many as the log was created with. */
   readonly isLean?: true | undefined;
+  /** Set if series without a replica go to the partition of their cluster. Otherwise their fingerprint decides. */
+  readonly isByCluster?: true | undefined;
   /** The partitions of `partials` and `rollups`, if they have fewer than the log was created with. */
   readonly mergePartitions?: number | undefined;
   /**
@@ -199,7 +201,7 @@ export async function waitForOtherLayout(
 function decode(topic: string, value: Uint8Array | null): LogLayout | undefined {
   if (value === null) return undefined;
   const parsed = JSON.parse(new TextDecoder().decode(value)) as StoredLayout;
-  const { version, partitions, spread, isLean, mergePartitions, copied } = parsed;
+  const { version, partitions, spread, isLean, isByCluster, mergePartitions, copied } = parsed;
   const { past } = copied ?? parsed;
   if (version !== undefined && partitions !== undefined && past !== undefined) {
     return {
@@ -208,6 +210,7 @@ function decode(topic: string, value: Uint8Array | null): LogLayout | undefined 
       past,
       ...(spread === undefined ? {} : { spread }),
       ...(isLean && { isLean }),
+      ...(isByCluster && { isByCluster }),
       ...(mergePartitions !== undefined && { mergePartitions }),
       ...copied,
     };

@@ -104,6 +104,11 @@ export class RepartitionedLog implements Log {
     return this.#layout?.partitions;
   }
 
+  /** Whether that layout puts series without a replica into the partition of their cluster. */
+  get isByCluster(): boolean {
+    return this.#layout?.isByCluster === true;
+  }
+
   /** The spread clusters of that layout, if it names them. */
   get spread(): LogLayout['spread'] {
     return this.#layout?.spread;

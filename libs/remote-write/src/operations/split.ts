@@ -30,6 +30,8 @@ export interface NamedPair {
 export interface SplitOptions extends HaLabels {
   /** Series that lack cluster or replica are grouped by their fingerprint modulo this. */
   readonly partitions: number;
+  /** Whether series that lack only the replica are grouped by cluster and shard instead. */
+  readonly isByCluster?: boolean;
   /** Says how a cluster is spread. By default none is. */
   readonly shardingOf?: (cluster: string) => Sharding;
   readonly named?: NamedPair;
@@ -45,7 +47,9 @@ export type GroupKey =
       /** Set only for a spread cluster. */
       readonly shard?: number;
     }
-  /** Series that lack the cluster or the replica, or both. */
+  /** Series that lack only the replica, with `isByCluster`. */
+  | { readonly kind: 'single'; readonly cluster: string; readonly shard?: number }
+  /** All other series that lack the cluster or the replica. */
   | { readonly kind: 'series'; readonly partition: number }
   /** The metadata records of a 1.0 request, which belong to no series. */
   | { readonly kind: 'metadata' };
@@ -99,6 +103,7 @@ interface OpenGroup {
 /** Caches the previous series' pair, because most requests have only one. */
 interface CachedPair extends Sharding {
   readonly cluster: Uint8Array;
+  /** It is empty for series without one. */
   readonly replica: Uint8Array;
   /** The groups seen so far, indexed by shard. */
   readonly groups: (OpenGroup | undefined)[];
@@ -107,6 +112,7 @@ interface CachedPair extends Sharding {
 class Grouping {
   readonly #walker: Walker;
   readonly #partitions: number;
+  readonly #isByCluster: boolean;
   readonly #maxGroups: number;
   readonly #shardingOf: (cluster: string) => Sharding;
   readonly #readTargets: () => readonly number[];
@@ -123,6 +129,7 @@ class Grouping {
   constructor(walker: Walker, options: SplitOptions, readTargets: () => readonly number[]) {
     this.#walker = walker;
     this.#partitions = options.partitions;
+    this.#isByCluster = options.isByCluster === true;
     this.#maxGroups = options.maxGroups ?? DEFAULT_MAX_GROUPS;
     this.#shardingOf = options.shardingOf ?? (() => ({ shards: 1 }));
     this.#readTargets = readTargets;
@@ -155,12 +162,12 @@ class Grouping {
     return shardOfTarget(this.#targets[this.#index] ?? 0, shards);
   }
 
-  /** Returns the current series' pair if both cluster and replica are known. */
+  /** Returns the current series' cluster and replica, unless its fingerprint decides its group. */
   #pairOfSeries(): CachedPair | undefined {
     const { series, cursor } = this.#walker;
     const { clusterFrom, clusterTo, replicaFrom, replicaTo } = series;
     if (this.#cluster === undefined && clusterFrom === clusterTo) return undefined;
-    if (this.#replica === undefined && replicaFrom === replicaTo) return undefined;
+    if (this.#replica === undefined && replicaFrom === replicaTo && !this.#isByCluster) return undefined;
     if (this.#cachedPair !== undefined && this.#belongsTo(this.#cachedPair)) return this.#cachedPair;
     const cluster = this.#cluster ?? cursor.data.slice(clusterFrom, clusterTo);
     const replica = this.#replica ?? cursor.data.slice(replicaFrom, replicaTo);
@@ -199,14 +206,18 @@ class Grouping {
 
 function keyOf({ cluster, replica, shards }: CachedPair, shard: number): GroupKey {
   const names = { cluster: textOf(cluster, 0, cluster.length), replica: textOf(replica, 0, replica.length) };
-  const pair = { kind: 'pair', ...names } as const;
-  return shards > 1 ? { ...pair, shard } : pair;
+  const place = shards > 1 ? { shard } : {};
+  return replica.length === 0
+    ? { kind: 'single', cluster: names.cluster, ...place }
+    : { kind: 'pair', ...names, ...place };
 }
 
 function formatKey(key: GroupKey): string {
   switch (key.kind) {
     case 'pair':
       return JSON.stringify([key.cluster, key.replica, key.shard]);
+    case 'single':
+      return JSON.stringify([key.cluster, key.shard]);
     case 'series':
       return key.partition.toString();
     case 'metadata':

@@ -12,6 +12,13 @@ const GROWTH = 0.05;
 
 type Watched = ClusterState | AgentState;
 
+/** A cluster's senders, and for how long they have been silent if they are. */
+export interface ClusterSilence {
+  readonly tenant: string;
+  readonly cluster: string;
+  readonly unheardMs: number | undefined;
+}
+
 interface Silence {
   /** Log time of the cluster's last sign of life, Unix ms. */
   readonly aliveAtMs: number;

@@ -11,7 +11,7 @@ import { type OutputOptions, writeWaited } from '../output/deduped-output.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import type { Transaction } from '../output/transaction.ts';
 import { NOTHING_HELD, type WatermarkHold } from '../output/watermark.ts';
-import { judgedRecord, keyText, type ReplicaRecord } from '../replica-record.ts';
+import { judgedRecord, type ReplicaRecord, tableKeyOf } from '../replica-record.ts';
 import { OrderGate } from './order-gate.ts';
 import { HISTORY_MS, stepOf, WaitingSamples } from './waiting-samples.ts';
 
@@ -50,7 +50,7 @@ export class UnpairedOrder {
   /** Processes a record that takes part in no election. Returns a promise only if it has to read the log. */
   accept(entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
     const { record, headers } = entry;
-    const key = keyText(record.key);
+    const key = tableKeyOf(record.key);
     const mayOvertake = headers.unordered === true && this.#waitMs > 0;
     if (headers.span === undefined || !(mayOvertake || this.#byKey.has(key))) {
       return this.#filter.pass({ record, headers, transaction });
@@ -66,7 +66,7 @@ export class UnpairedOrder {
   }
 
   #withGate<Result>(entry: ReplicaRecord, use: (gate: OrderGate) => Result): Result {
-    const key = keyText(entry.record.key);
+    const key = tableKeyOf(entry.record.key);
     const waiting = this.#byKey.get(key) ?? new WaitingSamples(entry.headers.tenant);
     const isFirst = waiting.samples === 0;
     const result = use(new OrderGate(this.#options.state.index.table(key), waiting, entry));
@@ -98,7 +98,7 @@ export class UnpairedOrder {
     let from = until;
     for await (const { record, headers } of this.#read(await offsetAt(this.#options, sinceMs), until)) {
       if (headers.unordered !== true) continue;
-      keys.add(keyText(record.key));
+      keys.add(tableKeyOf(record.key));
       from = Math.min(from, record.offset);
     }
     const historyMs = sinceMs - QUEUES_APART_MS - HISTORY_MS;
@@ -107,7 +107,7 @@ export class UnpairedOrder {
     const samples = new BodySamples();
     for await (const entry of this.#read(from, until)) {
       const { record, headers } = entry;
-      const key = keyText(record.key);
+      const key = tableKeyOf(record.key);
       if (!keys.has(key)) continue;
       await this.#filter.prepare(entry);
       state.history.observe(record, { ...headers, sourceOffset: record.offset }, samples.clear());

@@ -20,7 +20,7 @@ import { inTurn } from '@tandem/runtime/time';
 
 import { type PartitionContext, skipUnreadable, sourceOf } from '../context.ts';
 import { isTakenBack } from '../log-time.ts';
-import { keyText } from '../replica-record.ts';
+import { tableKeyOf } from '../replica-record.ts';
 import { readBody, walkBody } from './bodies.ts';
 import { BodySamples } from './body-samples.ts';
 import { EmittedTargets } from './emitted-targets.ts';
@@ -89,7 +89,7 @@ export class DedupedHistory {
       watermark.recall(key, headers, record.timestampMs);
     };
     await this.#scan(from, end, visit, (record, note) => {
-      const key = keyText(unpairedKey(note.tenant, this.#source.partition));
+      const key = tableKeyOf(unpairedKey(note.tenant, this.#source.partition));
       if (note.agentUntilMs === undefined) watermark.endClock(key, note.agent);
       else watermark.recall(key, note, record.timestampMs);
     });
@@ -122,7 +122,7 @@ export class DedupedHistory {
     for (const { key, headers = {}, value } of unwritten) {
       const decoded = decodeDedupedHeaders(headers);
       if (decoded.ok && !isTakenBack(decoded.headers, this.#logTime()))
-        visit({ headers, value }, decoded.headers, keyText(key));
+        visit({ headers, value }, decoded.headers, tableKeyOf(key));
     }
     return floorMs;
   }
@@ -166,7 +166,8 @@ export class DedupedHistory {
       const note = visitNote && readDedupedNote(record.headers);
       if (note !== undefined) visitNote?.(record, note);
       const headers = this.#headersOf(record);
-      if (headers !== undefined && !isTakenBack(headers, this.#logTime())) visit(record, headers, keyText(record.key));
+      if (headers !== undefined && !isTakenBack(headers, this.#logTime()))
+        visit(record, headers, tableKeyOf(record.key));
     };
     if (from >= until) return;
     for await (const { records } of reader.read({ ...this.#source, from, until, isTransient: true })) {

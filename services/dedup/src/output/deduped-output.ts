@@ -16,7 +16,7 @@ import { encodingOf } from '@tandem/remote-write';
 
 import type { PartitionContext } from '../context.ts';
 import type { ElectionTable } from '../election/election-table.ts';
-import { keyText, type ReplicaRecord } from '../replica-record.ts';
+import { type ReplicaRecord, tableKeyOf } from '../replica-record.ts';
 import type { PartitionSettings } from '../settings/partition-settings.ts';
 import { type Body, type Part, selectSamples } from './bodies.ts';
 import type { DedupedHistory } from './deduped-history.ts';
@@ -81,7 +81,7 @@ export function writeDeduped(
   const { state, metrics, logger, topics, partition } = options;
   const { part, outOfOrder } = passed;
   const { minTimestampMs, maxTimestampMs: timestampMs } = part;
-  const key = keyText(source.key);
+  const key = tableKeyOf(source.key);
   const headers = buildHeaders(options, source, passed);
   addAgent(state, source, passed, headers);
   markWithoutSender(state, headers);
@@ -120,7 +120,7 @@ function addAgent(
   into: OpenHeaders,
 ): void {
   const { agent, agentFromMs, agentUntilMs } = headers;
-  if (agent === undefined || !state.watermark.hasClock(keyText(source.key), agent)) return;
+  if (agent === undefined || !state.watermark.hasClock(tableKeyOf(source.key), agent)) return;
   into.agent = agent;
   const isOnArrival = fill === undefined && outOfOrder !== true && part.samples > 0;
   if (!isOnArrival || agentFromMs === undefined || agentUntilMs === undefined) return;

@@ -3,7 +3,7 @@ import type { SeriesTable } from '@tandem/prometheus/series';
 import { clusterIdOf, encodeSamplesHeaders } from '@tandem/records';
 import { encodingOf, type Failure, SampleIndexFilter, type TargetRuns } from '@tandem/remote-write';
 
-import { keyText, type ReplicaRecord } from '../replica-record.ts';
+import { type ReplicaRecord, tableKeyOf } from '../replica-record.ts';
 import { type Body, type Part, rewriteBody, runsOf, selectSamples } from './bodies.ts';
 import { BodySamples } from './body-samples.ts';
 import { bodyOf, type OutputOptions, writeDeduped } from './deduped-output.ts';
@@ -62,7 +62,7 @@ export class RecordFilter {
   /** Makes the series index cover a record, and some time before it. This may replace the table of its key. */
   prepare({ record, headers: { span } }: ReplicaRecord, historyMs = 0): Promise<void> | undefined {
     const { index } = this.#options.state;
-    const key = keyText(record.key);
+    const key = tableKeyOf(record.key);
     index.touch(key, record.timestampMs);
     index.prune(key);
     if (span === undefined || span.minTimestampMs - historyMs > index.floorMs(key)) return undefined;
@@ -97,7 +97,7 @@ export class RecordFilter {
       this.#reject(passage, whole.problem.code, whole.problem.message);
       return undefined;
     }
-    const key = keyText(record.key);
+    const key = tableKeyOf(record.key);
     const table = index.table(key);
     table.setSource(index.sources(key).idOf(epoch, pair?.replica), seenMs);
     const clusterId = pair === undefined || epoch === undefined ? undefined : clusterIdOf(tenant, pair.cluster);
@@ -143,7 +143,7 @@ export class RecordFilter {
   async #passOutOfOrder(passage: Passage, body: Body, order: RepeatTracker, samples: number): Promise<void> {
     const { record, headers, transaction, epoch } = passage;
     const source = { epoch: epoch ?? 0, replica: epoch === undefined ? '' : (headers.pair?.replica ?? '') };
-    const range = { ...source, key: keyText(record.key), unwritten: this.#unwritten() };
+    const range = { ...source, key: tableKeyOf(record.key), unwritten: this.#unwritten() };
     const { taken, ofOthers } = await this.#options.state.emitted.takeNew(order.undecided(), range, (sample) =>
       order.mayPass(sample),
     );
@@ -166,7 +166,7 @@ export class RecordFilter {
   #undo(passage: Passage, { problem }: Failure): Promise<void> {
     this.#reject(passage, problem.code, problem.message);
     const { index, emitted } = this.#options.state;
-    const key = keyText(passage.record.key);
+    const key = tableKeyOf(passage.record.key);
     emitted.invalidate(key);
     return this.lookBack(key, index.floorMs(key) + 1);
   }
@@ -197,7 +197,7 @@ export class RecordFilter {
     tally.dropped(tallyKey, 'repeat', notNewer - outOfOrder - tooLate.length);
     const { tenant, pair } = headers;
     if (pair === undefined) return;
-    const table = this.#options.state.index.table(keyText(record.key));
+    const table = this.#options.state.index.table(tableKeyOf(record.key));
     this.#options.watches.get(clusterIdOf(tenant, pair.cluster))?.filtered(pair.replica, notNewer - passed, table);
   }
 }

@@ -7,6 +7,7 @@ import type { ClusterLimit } from '../clusters/cluster-limit.ts';
 import { leaseOf, type WrittenCluster } from '../clusters/cluster-records.ts';
 import type { HeldElections } from '../clusters/cluster-slots.ts';
 import type { LeaseHolder, LeaseKeeper } from '../clusters/lease-keeper.ts';
+import type { ClusterSilence } from '../election/cluster-silences.ts';
 import { DedupObserver } from '../clusters/observer.ts';
 import type { InstanceContext } from '../context.ts';
 import type { Transaction } from '../output/transaction.ts';
@@ -81,6 +82,10 @@ export class ClaimWorker implements LeaseHolder, HeldElections {
 
   get elections(): HeldElections['elections'] {
     return this.#processor?.keeper.state.elections;
+  }
+
+  silences(): readonly ClusterSilence[] {
+    return [...(this.#processor?.keeper.silences() ?? [])];
   }
 
   get status(): ClaimStatus {

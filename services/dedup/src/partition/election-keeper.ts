@@ -12,8 +12,9 @@ import {
   isSettings,
 } from '@tandem/records';
 
+import type { Departure } from '../clusters/cluster-life.ts';
 import { causeFields, clusterOutput, leaseOf, type WrittenCluster } from '../clusters/cluster-records.ts';
-import { aliveAtOf } from '../election/cluster-silences.ts';
+import { aliveAtOf, type ClusterSilence } from '../election/cluster-silences.ts';
 import { isCluster } from '../election/cluster-state.ts';
 import type { CommandResult, Decision, Election } from '../election/decide.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
@@ -46,12 +47,12 @@ export interface ElectionFollower {
   elected(change: ClusterChange, election: Election): void;
   vacated(change: ClusterChange, epoch: number): void;
   forgotten(change: ClusterChange, epoch: number, why: Forgetting): void;
-  /** Checks whether a pair that has been silent since a log time was taken away on purpose, so that nobody misses it. */
-  hasLeft?(clusterId: string, aliveAtMs: number): boolean;
+  /** Says why nobody misses a pair that has been silent since a log time, if that is so. */
+  departureOf?(name: ClusterName, aliveAtMs: number): Departure | undefined;
   /** Runs when such a pair has been dismissed. */
   left?(change: ClusterChange): void;
   /** The clusters of this partition that have no election. */
-  readonly agents?: Pick<AgentKeeper, 'size' | 'look' | 'retire'>;
+  readonly agents?: Pick<AgentKeeper, 'size' | 'look' | 'retire' | 'silences'>;
   /** Runs once new settings apply and all clusters are stored under them. */
   configured?(record: LogRecord, transaction: Transaction): void;
   /** Runs once the clock has been set back to a record's time, before that record is processed. */
@@ -124,8 +125,10 @@ export class ElectionKeeper {
       if (!silences.look(clusterId, state, updateTimeoutMs + updateTimeoutJitterMs)) continue;
       const name = names.get(clusterId);
       const isSilent = isCluster(state) && silences.of(clusterId, state) !== undefined;
-      if (name !== undefined && isSilent && this.#follower.hasLeft?.(clusterId, aliveAtOf(state)) === true)
-        this.#dismiss({ clusterId, name, offset, transaction });
+      const departure =
+        name !== undefined && isSilent ? this.#follower.departureOf?.(name, aliveAtOf(state)) : undefined;
+      if (name !== undefined && departure !== undefined)
+        this.#dismiss({ clusterId, name, offset, transaction }, departure);
       else this.store(clusterId, offset, transaction);
     }
     this.#follower.agents?.look(transaction);
@@ -191,6 +194,16 @@ export class ElectionKeeper {
     if (written !== undefined) transaction.writeCluster(clusterOutput(topics.clusters, written, { partition, offset }));
   }
 
+  /** Lists the pairs and agents whose silence this partition judges. */
+  *silences(): Iterable<ClusterSilence> {
+    const { elections, silences, names } = this.state;
+    for (const { clusterId, state } of elections.entries()) {
+      const name = names.get(clusterId);
+      if (name !== undefined && state.own !== null) yield { ...name, unheardMs: silences.of(clusterId, state) };
+    }
+    yield* this.#follower.agents?.silences() ?? [];
+  }
+
   /** Returns all that is known of a cluster, if it is elected here. */
   describe(clusterId: string): WrittenCluster | undefined {
     const { elections, silences, names, watches } = this.state;
@@ -203,11 +216,12 @@ export class ElectionKeeper {
     return { ...name, state, failoverTimeoutMs, verdicts, unheardMs, ...this.#follower.stateOf(clusterId) };
   }
 
-  #dismiss(change: ClusterChange): void {
+  #dismiss(change: ClusterChange, reason: Departure): void {
     this.#follower.left?.(change);
     this.apply(change, this.state.elections.dismissSenders(change.clusterId));
-    const message = 'a silent pair is not missed, because all its targets have ended or an agent has replaced it';
-    change.transaction.afterCommit(() => this.#context.logger.info({ ...change.name }, message));
+    change.transaction.afterCommit(() =>
+      this.#context.logger.info({ ...change.name, reason }, 'a silent pair is not missed'),
+    );
   }
 
   #vacate(change: ClusterChange, epoch: number, replica: string): void {

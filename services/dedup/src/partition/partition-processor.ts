@@ -2,6 +2,7 @@ import type { LogRecord } from '@tandem/log';
 import { FAR_AHEAD_MS } from '@tandem/prometheus/series';
 import { barrierRecord, decodeSamplesHeaders, readHeader, senderRecord } from '@tandem/records';
 
+import { ClusterLife } from '../clusters/cluster-life.ts';
 import { fillStatus, type ShardStatus } from '../clusters/cluster-status.ts';
 import { isLimit } from '../clusters/observer.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
@@ -72,7 +73,8 @@ export class PartitionProcessor {
     this.order = new UnpairedOrder(options, filter);
     this.#unpaired = new UnpairedWatch(options, state.senders);
     const { elections, silences, activeSettings } = state;
-    this.#agents = new AgentKeeper({ ...context, partitions, elections, silences, activeSettings }, agents);
+    const life = new ClusterLife(state, context.settings);
+    this.#agents = new AgentKeeper({ ...context, partitions, elections, silences, life, activeSettings }, agents);
     this.#ledger = new PartitionLedger(context, ledger);
     const store = (streamId: string, transaction: Transaction): void => {
       this.shards.store(streamId, this.#processedOffset, transaction);
@@ -88,9 +90,9 @@ export class PartitionProcessor {
       vacated: ({ clusterId }) => this.merges.get(clusterId)?.follow(undefined),
       forgotten: ({ clusterId, transaction }, _epoch, why) => {
         this.merges.forget(clusterId);
-        if (why === 'retired') writeClusterEnd(options, transaction, clusterId, 'retired');
+        writeClusterEnd(options, transaction, clusterId, why === 'retired' ? 'retired' : 'noSender');
       },
-      hasLeft: (clusterId, aliveAtMs) => this.#agents.hasBegunAfter(clusterId, aliveAtMs) || this.#hasEnded(clusterId),
+      departureOf: (name, aliveAtMs) => life.departureOfPair(name, aliveAtMs, this.#agents.stateOf(name)),
       left: ({ clusterId, transaction }) => writeClusterEnd(options, transaction, clusterId, 'noSender'),
       agents: this.#agents,
       configured: (record, transaction) => {
@@ -183,6 +185,7 @@ export class PartitionProcessor {
     const note = agentNoteIn(headers);
     if (note === undefined) return this.#handleSamples({ record, headers }, transaction);
     this.#agents.hear(note, transaction);
+    this.#unpaired.hear(note, transaction);
     beforeSamples(this.#options, record, note, transaction);
     const handling = this.#handleSamples({ record, headers }, transaction);
     if (handling === undefined) afterSamples(this.#options, record, note, transaction);
@@ -259,12 +262,6 @@ export class PartitionProcessor {
     if (merge === undefined) this.merges.list(clusterId, entry);
     else merge.keep(entry);
     return undefined;
-  }
-
-  /** Checks whether all scrape targets of a cluster have ended with stale markers. */
-  #hasEnded(clusterId: string): boolean {
-    const key = this.merges.get(clusterId)?.state.stream.key;
-    return key !== undefined && this.state.index.targets(keyText(key)).haveEnded;
   }
 
   #mergeOf(clusterId: string, name: ClusterName): StreamMerge {

@@ -4,7 +4,7 @@ import type { AgentNote, SamplesHeaders } from '@tandem/records';
 
 import { type OutputOptions, writeAgentNote, writeWatermark } from '../output/deduped-output.ts';
 import type { Transaction } from '../output/transaction.ts';
-import { keyText } from '../replica-record.ts';
+import { tableKeyOf } from '../replica-record.ts';
 
 /** Returns what a record of `samples` says about a single agent, if anything. */
 export function agentNoteIn({
@@ -34,7 +34,7 @@ export function beforeSamples(
   transaction: Transaction,
 ): void {
   const { watermark } = options.state;
-  const key = keyText(record.key);
+  const key = tableKeyOf(record.key);
   // Its first request reaches every partition at once, so the rules can begin with its first samples.
   const firstMs = note.agentFromMs === undefined ? undefined : watermark.beginAt(note.agentFromMs);
   if (firstMs !== undefined) writeWatermark(options, transaction, firstMs);
@@ -52,7 +52,7 @@ export function afterSamples(
   transaction: Transaction,
 ): void {
   const { watermark, clockedOffset } = options.state;
-  const key = keyText(record.key);
+  const key = tableKeyOf(record.key);
   if (note.agentUntilMs === undefined || clockedOffset === record.offset || !watermark.hasClock(key, note.agent))
     return;
   writeAgentNote(options, transaction, key, note);

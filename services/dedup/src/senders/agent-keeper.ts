@@ -1,9 +1,10 @@
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
 import { agentKey, type AgentNote, clusterIdOf, clusterKey, encodeSamplesNote, unpairedKey } from '@tandem/records';
 
+import type { ClusterLife } from '../clusters/cluster-life.ts';
 import type { PartitionContext } from '../context.ts';
 import { afterRequest, type AgentState, isEnding } from '../election/agent-state.ts';
-import { aliveAtOf, type ClusterSilences } from '../election/cluster-silences.ts';
+import type { ClusterSilence, ClusterSilences } from '../election/cluster-silences.ts';
 import type { ElectionTable } from '../election/election-table.ts';
 import type { Transaction } from '../output/transaction.ts';
 import { type ClusterName, keyText } from '../replica-record.ts';
@@ -15,6 +16,7 @@ interface AgentKeeperOptions extends PartitionContext {
   readonly partitions: number;
   readonly elections: ElectionTable;
   readonly silences: ClusterSilences;
+  readonly life: ClusterLife;
   readonly activeSettings: PartitionSettings;
 }
 
@@ -32,7 +34,7 @@ const MAX_AGENTS = 8192;
 const STORED_EVERY_MS = 60_000;
 
 /**
- * Decides whether a single agent is silent or has ended, in the partition of its cluster's key (SPEC.md, "Single
+ * Keeps the state of single agents, each in the partition of its cluster's key (SPEC.md, "Single
  * agents"). It never affects the samples.
  */
 export class AgentKeeper {
@@ -73,7 +75,7 @@ export class AgentKeeper {
 
   /** Judges every agent, whenever the silences have moved on. */
   look(transaction: Transaction): void {
-    const { silences, activeSettings } = this.#options;
+    const { silences, life, activeSettings } = this.#options;
     const { updateTimeoutMs, updateTimeoutJitterMs } = activeSettings.current.elections;
     for (const entry of this.#entries.values()) {
       if (isEnding(entry.state)) {
@@ -81,7 +83,8 @@ export class AgentKeeper {
         continue;
       }
       const hasChanged = silences.look(entry.id, entry.state, updateTimeoutMs + updateTimeoutJitterMs);
-      if (this.#isSilent(entry) && !this.#isMissed(entry)) this.#end(entry, 'ended', transaction);
+      if (this.#isSilent(entry) && life.departureOfAgent(entry.name, entry.state) !== undefined)
+        this.#end(entry, 'ended', transaction);
       else if (hasChanged) this.#store(entry, transaction);
     }
   }
@@ -100,10 +103,14 @@ export class AgentKeeper {
     return 'retired';
   }
 
-  /** Checks whether a cluster has an agent whose first request came after a log time, Unix ms. */
-  hasBegunAfter(clusterId: string, timeMs: number): boolean {
-    const state = this.#entries.get(clusterId)?.state;
-    return state?.standing === 'sending' && state.sinceMs > timeMs;
+  stateOf({ tenant, cluster }: ClusterName): AgentState | undefined {
+    return this.#entries.get(clusterIdOf(tenant, cluster))?.state;
+  }
+
+  /** Lists the agents, each with the length of its silence if it is silent. */
+  *silences(): Iterable<ClusterSilence> {
+    for (const { id, name, state } of this.#entries.values())
+      yield { ...name, unheardMs: this.#options.silences.of(id, state) };
   }
 
   #isHome({ tenant, cluster }: ClusterName): boolean {
@@ -112,16 +119,6 @@ export class AgentKeeper {
 
   #isSilent({ id, state }: Entry): boolean {
     return this.#options.silences.of(id, state) !== undefined;
-  }
-
-  /** Nobody misses a silent agent that has ended its series, has become a pair, or is due to be forgotten. */
-  #isMissed({ name, state }: Entry): boolean {
-    const { elections, silences, activeSettings } = this.#options;
-    const { forgetAfterMs } = activeSettings.current.elections;
-    const pair = elections.get(clusterIdOf(name.tenant, name.cluster));
-    const isSucceeded = pair !== undefined && pair.own !== null && aliveAtOf(pair) > state.heardAtMs;
-    const isForgotten = forgetAfterMs > 0 && silences.nowMs - state.heardAtMs >= forgetAfterMs;
-    return state.standing !== 'leaving' && !isSucceeded && !isForgotten;
   }
 
   #open(name: ClusterName, state: AgentState): Entry {

@@ -54,6 +54,10 @@ export class UnpairedSenders {
     return this.#senders.get(id)?.sender;
   }
 
+  forget(id: string): void {
+    this.#senders.delete(id);
+  }
+
   /** Removes and returns the senders that have been silent for too long. */
   sweep(nowMs: number): readonly UnpairedSender[] {
     const expired: UnpairedSender[] = [];

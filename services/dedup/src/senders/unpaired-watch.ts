@@ -1,5 +1,5 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
-import { senderId, senderKey, senderRecord } from '@tandem/records';
+import { type AgentNote, senderId, senderKey, senderRecord } from '@tandem/records';
 
 import type { OutputOptions } from '../output/deduped-output.ts';
 import { writeReject } from '../output/rejects.ts';
@@ -40,6 +40,15 @@ export class UnpairedWatch {
     }
     const sender = this.#senders.get(id);
     if (step === 'write' && sender !== undefined) this.#write(sender, senderRecord.encode(sender), transaction);
+  }
+
+  /** An agent that has ended, as when it became a pair, no longer lacks a label. */
+  hear({ tenant, agent, agentNews }: AgentNote, transaction: Transaction): void {
+    if (agentNews !== 'ended' && agentNews !== 'retired') return;
+    const id = senderId(tenant, agent, null);
+    const sender = this.#senders.get(id);
+    this.#senders.forget(id);
+    if (sender !== undefined) this.#write(sender, { value: null, headers: {} }, transaction);
   }
 
   /** Deletes long-silent senders, once per minute of log time. */

@@ -1,9 +1,16 @@
+import { compileAnchored } from '@tandem/prometheus/series';
 import { derived, duration, durationOr, section, size, unlisted } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { DEFAULT_LABELS, presetOf, refuseConflicts } from './labels.ts';
 
 const label = (): z.ZodString => z.string().min(1);
+
+const pattern = (): z.ZodString =>
+  z.string().superRefine((text, context) => {
+    const compiled = compileAnchored(text);
+    if (!compiled.ok) context.addIssue({ code: 'custom', message: compiled.error });
+  });
 
 /** Without these, different series of one sender would become one. */
 const SERIES_LABELS: readonly string[] = ['__name__', 'job', 'instance', 'le', 'quantile'];
@@ -116,6 +123,12 @@ export const writtenSection = section({
     .prefault('24h')
     .describe(
       "The log time after which a silent cluster's state, lease and status are deleted. 0s keeps them forever.",
+    ),
+  ephemeral_clusters: z
+    .array(pattern())
+    .default([])
+    .describe(
+      'Regular expressions for the whole names of clusters that come and go, such as ci-.*. When one falls silent, nobody is paged and no alert is held.',
     ),
   handover: z
     .boolean()

@@ -1,3 +1,4 @@
+import { compileAnchored } from '@tandem/prometheus/series';
 import { clusterIdOf, type SpreadCluster } from '@tandem/records';
 import type { ConfigOf } from '@tandem/runtime/config';
 import type { z } from 'zod';
@@ -96,6 +97,8 @@ export interface DedupEnvironment {
 
 export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupEnvironment): DedupSettings {
   const elections = electionSettings(config);
+  const ephemeral = config.ephemeral_clusters.map(compileAnchored);
+  const isEphemeral = (cluster: string): boolean => ephemeral.some((each) => each.ok && each.value.matches(cluster));
   return {
     group: `${environment.prefix}dedup`,
     elections,
@@ -111,6 +114,7 @@ export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupE
     },
     watermark: { delayMs: config.watermark_delay, timeoutMs: config.watermark_patience },
     spread: environment.spread,
+    ...(ephemeral.length > 0 && { isEphemeral }),
     replicaLabel: config.replica_label,
     replayWindowMs: config.replay_window,
     seamWindowMs: config.seam_window,

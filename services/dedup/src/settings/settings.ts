@@ -67,6 +67,8 @@ export interface WorkSettings {
   /** Largest value of a record of `deduped` or `rejects`, bytes; a larger body is split by series. */
   readonly maxRecordBytes: number;
   readonly leaseTtlMs: number;
+  /** Recognises the clusters that nobody misses when they fall silent. */
+  readonly isEphemeral?: (cluster: string) => boolean;
   readonly mergeLimits?: MergeLimits;
 }
 

@@ -15,7 +15,7 @@ import { checkAlertsOnly } from './alerts-only.ts';
 import { type Check, checkOf, type Outcome, outcomeOfStore, runCheck } from './check.ts';
 import { checkContents, CHECKS } from './contents.ts';
 import { type Located, outOfSight } from './locate.ts';
-import { spreadFindings } from './spread.ts';
+import { scatteredAgentFindings, spreadFindings } from './spread.ts';
 
 const CHECK_ACCESS = 'Run doctor with the services’ version and as their user. If the log is large, raise --timeout.';
 const OLDER_FORMAT: Finding = {
@@ -55,8 +55,13 @@ export async function checkLog(located: Located, timeoutMs: number): Promise<rea
   const { log } = open;
   const examined = await examineLog(installation, log, timeoutMs);
   const driver = embeddedDriverOf(log);
+  // The check of the pairs reports it if their topic cannot be read.
+  const scattered = examined.isReadable
+    ? await within(timeoutMs, () => scatteredAgentFindings(log, config.stream.kafka.topic_prefix)).catch(() => [])
+    : [];
   const findings = [
     ...examined.findings,
+    ...scattered,
     ...spreadFindings(config.stream.spread, open.config.stream.spread),
     ...(driver?.isCopy === true ? [OLDER_FORMAT] : []),
   ];

@@ -1,12 +1,18 @@
-// A single agent's series are spread over the partitions, and each of those keeps a clock for it.
+// A single agent's series may be in any partition, so each keeps a clock for it.
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
-import { type AgentNote, clusterKey, encodeSamplesNote, unpairedKey } from '@tandem/records';
-import { type Group, type Summary, unpairedSeries } from '@tandem/remote-write';
+import { type AgentNote, clusterKey, encodeSamplesNote, HEADER, unpairedKey } from '@tandem/records';
+import { type Group, type GroupKey, type Summary, unpairedSeries } from '@tandem/remote-write';
 
 import type { AgentFindings } from '../agents.ts';
 import type { IncomingRequest } from './request.ts';
 
 const NO_AGENT: AgentFindings = { sender: undefined, shared: [] };
+/** The rules of a new log begin this far back by themselves. Older samples must be announced to every partition. */
+const BACKLOG_MS = 60_000;
+
+export function isUnpaired({ kind }: GroupKey): boolean {
+  return kind === 'single' || kind === 'series';
+}
 
 /** Finds out whether a request comes from a single agent. Ingest calls this once it has divided the series. */
 export function findAgents(
@@ -16,19 +22,19 @@ export function findAgents(
   groups: readonly Group[],
 ): AgentFindings {
   const hasLabel = identity.kind === 'mixed' || identity.cluster !== undefined;
-  if (agents === undefined || !hasLabel || groups.every(({ key }) => key.kind !== 'series')) return NO_AGENT;
+  if (agents === undefined || !hasLabel || groups.every(({ key }) => !isUnpaired(key))) return NO_AGENT;
   const series = unpairedSeries(protocol, data, labels, named);
   return series.ok ? agents.find(tenant, series, receivedAtMs) : NO_AGENT;
 }
 
 /**
- * Returns the notes for partitions that get nothing of a request. All must hear of an `up`. That an agent is leaving,
- * or that a label is shared, concerns only the partition that decides on its silence.
+ * Returns the notes for partitions that get nothing of a request. All must hear of an `up` and of a backlog. That an
+ * agent is leaving, or that a label is shared, concerns only the partition that decides on its silence.
  */
 export function agentNotes(
   { tenant, receivedAtMs }: IncomingRequest,
   { sender, shared }: AgentFindings,
-  groups: readonly Group[],
+  records: readonly OutgoingRecord[],
   { topic, partitions }: { readonly topic: string; readonly partitions: number },
 ): readonly OutgoingRecord[] {
   const recordOf = (partition: number, note: AgentNote): OutgoingRecord => ({
@@ -39,10 +45,15 @@ export function agentNotes(
   });
   const homeOf = (agent: string): number => partitionOf(clusterKey(tenant, agent), partitions);
   const notes = shared.map((agent) => recordOf(homeOf(agent), { tenant, receivedAtMs, agent, agentNews: 'shared' }));
-  if (sender?.agentNews === undefined) return notes;
-  const served = new Set(groups.flatMap(({ key }) => (key.kind === 'series' ? key.partition : [])));
+  const isBacklog = (sender?.agentFromMs ?? Infinity) < receivedAtMs - BACKLOG_MS;
+  if (sender === undefined || (sender.agentNews === undefined && !isBacklog)) return notes;
+  const served = new Set(
+    records.filter(({ headers = {} }) => HEADER.agent in headers).map(({ partition }) => partition),
+  );
   const told =
-    sender.agentNews === 'up' ? Array.from({ length: partitions }, (_, each) => each) : [homeOf(sender.agent)];
+    sender.agentNews === 'up' || isBacklog
+      ? Array.from({ length: partitions }, (_, each) => each)
+      : [homeOf(sender.agent)];
   for (const partition of told)
     if (!served.has(partition)) notes.push(recordOf(partition, { tenant, receivedAtMs, ...sender }));
   return notes;

@@ -3,8 +3,10 @@ import {
   type AgentHeaders,
   clusterKey,
   encodeSamplesHeaders,
+  partitionOfBody,
   type SamplesHeaders,
   shardKey,
+  singleKey,
   spreadOf,
   tenantKey,
   unpairedKey,
@@ -28,7 +30,7 @@ import {
 import type { RequestPart } from '../guests.ts';
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
 import type { IngestSettings } from '../settings.ts';
-import { agentNotes, findAgents } from './agent-records.ts';
+import { agentNotes, findAgents, isUnpaired } from './agent-records.ts';
 import type { IncomingRequest } from './request.ts';
 
 /** Settings completed with the log's partition counts. */
@@ -37,6 +39,8 @@ export interface PlanSettings extends IngestSettings {
   readonly partitions: number;
   /** Number of leading partitions that receive unpaired series. Defaults to all. */
   readonly unpairedPartitions?: number;
+  /** Whether series without a replica go to their cluster's partition. */
+  readonly isByCluster?: boolean;
 }
 
 /** Describes one planned record. */
@@ -109,7 +113,7 @@ function withRuns({ protocol, labels }: IncomingRequest, { key, body, summary }:
 }
 
 function isTooLong(key: GroupKey): boolean {
-  return key.kind === 'pair' && key.cluster.length > MAX_CLUSTER_LENGTH;
+  return 'cluster' in key && key.cluster.length > MAX_CLUSTER_LENGTH;
 }
 
 function refuseTooLong(): Refusal {
@@ -131,9 +135,9 @@ function planSplit(
   settings: PlanSettings,
 ): Plan | Refusal {
   const { protocol, tenant, labels, named } = request;
-  const { spread, partitions, unpairedPartitions = partitions } = settings;
+  const { spread, partitions, unpairedPartitions = partitions, isByCluster = false } = settings;
   const shardingOf = (cluster: string): Sharding => spreadOf(spread, tenant, cluster);
-  const result = split(protocol, data, { ...labels, partitions: unpairedPartitions, named, shardingOf });
+  const result = split(protocol, data, { ...labels, partitions: unpairedPartitions, isByCluster, named, shardingOf });
   if (!result.ok) return toRefusal(result);
   const records: OutgoingRecord[] = [];
   const parts: Part[] = [];
@@ -146,7 +150,7 @@ function planSplit(
     const refusal = addGroup({ records, parts }, request, group, origin, settings);
     if (refusal !== undefined) return refusal;
   }
-  records.push(...agentNotes(request, agents, groups, settings));
+  records.push(...agentNotes(request, agents, records, settings));
   return { ok: true, records, parts, summary, untouched: false };
 }
 
@@ -218,7 +222,7 @@ function buildRecord(
   const isCompact = compact !== undefined && compact.length < body.length && encodingOf(compact) === 'compact';
   return {
     topic: settings.topic,
-    partition: key.kind === 'series' ? key.partition : partitionOf(recordKey, settings.partitions),
+    partition: (isUnpaired(key) ? partitionOfBody : partitionOf)(recordKey, settings.partitions),
     key: recordKey,
     value: isCompact ? compact : body,
     headers: encodeSamplesHeaders(isCompact ? { ...headers, encoding: 'compact', snappyBytes: body.length } : headers),
@@ -231,6 +235,8 @@ function buildRecordKey(tenant: string, key: GroupKey): Uint8Array {
       return isShard(key) ? shardKey(tenant, key.cluster, key.shard) : clusterKey(tenant, key.cluster);
     case 'metadata':
       return tenantKey(tenant);
+    case 'single':
+      return singleKey(tenant, key.cluster, key.shard);
     case 'series':
       return unpairedKey(tenant, key.partition);
   }
@@ -251,7 +257,7 @@ function buildHeaders(
     downTargets: summary.downTargets,
   };
   if (isUnordered === true) headers.unordered = true;
-  if (key.kind === 'series') Object.assign(headers, agent);
+  if (isUnpaired(key)) Object.assign(headers, agent);
   if (key.kind === 'pair') {
     const { cluster, replica } = key;
     headers.pair = isGuest ? { cluster, replica, isGuest } : { cluster, replica };

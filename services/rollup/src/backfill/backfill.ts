@@ -274,10 +274,10 @@ export class Backfill {
 
   #stage(stage: 'source' | 'history', selections: readonly Selection[], partitions: number): Stage {
     const { log, settings, client, tenant, dropLabels, signal } = this.#options;
-    const { version: layout, spread } = this.#options.layout();
+    const { version: layout, ...placement } = this.#options.layout();
     const identity = JSON.stringify([tenant, client.identity, dropLabels.toSorted(), selections]);
     const writer = `backfill-${createHash('sha256').update(identity).digest('hex').slice(0, 16)}`;
-    const common = { log, topics: settings.topics, index: this.#index, spread, signal };
+    const common = { log, topics: settings.topics, index: this.#index, ...placement, signal };
     const storeOf = (_: unknown, partition: number): PartStore =>
       new PartStore({
         ...common,

@@ -55,13 +55,13 @@ export class LongWindows {
 
   constructor(options: LongWindowsOptions) {
     this.#options = options;
-    const { version: layout, spread } = options.layout();
+    const { version: layout, ...placement } = options.layout();
     const commit: PartStoreOptions['commit'] = async (records) => {
       await options.commit(records);
       options.onWritten(options.owner.stage, records);
     };
     const author = { writer: SERVICE_WRITER, ...options.owner, layout };
-    this.#store = new PartStore({ ...options, spread, commit, author });
+    this.#store = new PartStore({ ...options, ...placement, commit, author });
   }
 
   /** Makes the windows ready for an evaluation. Everything that it writes is committed when it resolves. */

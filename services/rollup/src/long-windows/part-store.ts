@@ -1,6 +1,7 @@
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
+import { labelValue } from '@tandem/promql';
 import type { TimeRange } from '@tandem/promql/window';
-import type { SpreadCluster } from '@tandem/records';
+import { clusterLabelOf } from '@tandem/rules/groups';
 import {
   decodeName,
   keyOfSeries,
@@ -22,7 +23,7 @@ import {
   SERVICE_WRITER,
 } from './part-index.ts';
 import { addressOf, encodePart, type PartAddress, PartDecoder, partTombstone } from './part-records.ts';
-import { partitionOfSeries } from './series-owner.ts';
+import { partitionOfSeries, type SeriesLayout } from './series-owner.ts';
 
 /** A large part is committed in pieces of about this size. */
 const COMMIT_BYTES = 4 * 1024 * 1024;
@@ -31,13 +32,11 @@ const COMMIT_TOMBSTONES = 1000;
 /** Parts of earlier layouts are kept this much longer, because other partitions read them and may lag behind. */
 const SHARED_MARGIN_MS = 2 * 86_400_000;
 
-export interface PartStoreOptions {
+export interface PartStoreOptions extends Omit<SeriesLayout, 'version'> {
   readonly log: Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
   readonly topics: Pick<RollupSettings['topics'], 'deduped' | 'windows'>;
   readonly index: PartIndex;
   readonly author: Author;
-  /** The spread clusters of the author's layout. */
-  readonly spread: readonly SpreadCluster[];
   /** Writes records durably. The service does so in a transaction of its claim. */
   readonly commit: (records: readonly OutgoingRecord[]) => Promise<void>;
   readonly signal: AbortSignal;
@@ -243,13 +242,16 @@ export class PartStore {
       unreadable(`part ${key} has ${decoder.records} of its ${part.records} records`);
   }
 
-  /** A new layout moves the series of HA clusters. All others stay in their partition. */
+  /** A new layout moves the series of clusters. All others stay in their partition. */
   async #ownershipIn(part: IndexedPart): Promise<(series: PartSeries) => boolean> {
-    const { log, topics, author, spread } = this.#options;
+    const { log, topics, author, spread, byLabels } = this.#options;
     if (part.layout === author.layout) return () => true;
     const partitions = await log.partitions(topics.deduped);
     return ({ tenant, name }) => {
-      const { cluster, labels } = decodeName(name);
+      const { cluster: stored, labels } = decodeName(name);
+      // A part from before `renew --by-cluster` names no cluster for a series without a replica.
+      const goesByLabel = stored === '' && part.stage === 'source' && byLabels !== undefined;
+      const cluster = goesByLabel ? labelValue(labels, clusterLabelOf(byLabels, tenant)) : stored;
       const owner =
         cluster === '' ? part.partition : partitionOfSeries({ tenant, cluster, labels }, spread, partitions);
       return owner === author.partition;

@@ -149,7 +149,7 @@ export class WindowFiller {
   async #write(stage: string, windows: readonly Window[], range: TimeRange, steps: PastSteps): Promise<void> {
     const { log, settings, parts, logger, signal } = this.#options;
     const samples = await new PastSamples(this.#options, stage).scan(range);
-    const { version: layout, spread } = parts.layout();
+    const { version: layout, ...placement } = parts.layout();
     const writer = LOG_WRITER + shortKeyOf(windows.map(({ key }) => key).sort());
     const keepMs = Math.max(...windows.map(({ reachMs }) => reachMs));
     const commit = async (records: readonly OutgoingRecord[]): Promise<void> => {
@@ -158,7 +158,7 @@ export class WindowFiller {
       parts.onWritten(stage, records);
     };
     const unreadable = (problem: string): void => logger.error({ problem }, 'cannot read a part of the long windows');
-    const common = { log, topics: settings.topics, index: parts.index, spread, signal, commit, unreadable };
+    const common = { log, topics: settings.topics, index: parts.index, ...placement, signal, commit, unreadable };
     const length = stage === 'source' ? await log.partitions(settings.topics.deduped) : 1;
     const stores = Array.from(
       { length },

@@ -6,6 +6,7 @@ import {
   HEADER,
   isWatermark,
   readDedupedNote,
+  singleClusterOf,
 } from '@tandem/records';
 import type { RulesMemory } from '@tandem/rules/budget';
 import { laneOf } from '@tandem/rules/lanes';
@@ -71,7 +72,8 @@ export function loadRecord(
     const heard = agent === undefined ? ofKey() : ofAgent({ ...headers, agent }, record, present);
     const sender = hear(heard, evaluator, losses);
     if (headers.noSender !== undefined) sender.standing = 'ended';
-    const source = { sender, oldestMs: minTimestampMs, isFill: headers.fill !== undefined };
+    const keyedBy = pair?.cluster ?? singleClusterOf(record.key) ?? '';
+    const source = { sender, keyedBy, oldestMs: minTimestampMs, isFill: headers.fill !== undefined };
     return timedReader({ ...source, evaluator, stage, observer, onSelected: () => selected++ });
   });
   if (problem !== undefined) observer?.unreadable(problem);

@@ -13,6 +13,8 @@ interface TimedReaderOptions {
   readonly evaluator: SourceEvaluator;
   readonly stage: SourceStage;
   readonly sender: SenderClock;
+  /** The cluster that decides the record's partition, or the empty string. */
+  readonly keyedBy: string;
   /** The record's oldest timestamp, Unix ms. */
   readonly oldestMs: number;
   /** Whether dedup emitted the record to fill a hole, or after waiting for a standby to fill one. */
@@ -60,7 +62,7 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
     if (isOfAgent) stage.moveTo(series, cluster);
   };
   const reader = readerInto(stage, {
-    cluster: sender.kind === 'pair' ? cluster : '',
+    cluster: options.keyedBy,
     sender: cluster,
     unreadable: (problem) => observer?.unreadable(problem),
     onSample: (isAccepted, series, timeMs) => {

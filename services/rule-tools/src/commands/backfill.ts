@@ -19,7 +19,7 @@ import {
 } from '@tandem/rollup/backfill';
 import { type RollupConfig, rollupSettings } from '@tandem/rollup/setup';
 import { backfillFrom } from '@tandem/rollup/store-fill';
-import { hasRuleSets, mayBringLongWindows, readRules, SetPlanner } from '@tandem/rule-sources';
+import { clusterLabelsOf, hasRuleSets, mayBringLongWindows, readRules, SetPlanner } from '@tandem/rule-sources';
 import { formatDuration } from '@tandem/runtime/config';
 import { oneLine } from '@tandem/runtime/http-client';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
@@ -60,6 +60,7 @@ export async function runBackfill(args: BackfillArguments, host: RollupHost): Pr
         const layout = (): SeriesLayout => ({
           version: log.layoutVersion,
           spread: log.spread ?? bySeries(config.stream.spread),
+          byLabels: log.isByCluster ? clusterLabelsOf(config.dedup) : undefined,
         });
         const { backfill, client } = backfillFrom(
           { ...store, version: host.version },

@@ -34,19 +34,19 @@ export async function growTopics({ to, timeoutMs }: Arguments<typeof GROW>, host
  *
  * @throws {CommandExit} 1 if it was aborted, in which case nothing has changed
  */
-export function renewTopics({ timeoutMs }: Arguments<typeof RENEW>, host: TopicsHost): Promise<number> {
+export function renewTopics({ isByCluster, timeoutMs }: Arguments<typeof RENEW>, host: TopicsHost): Promise<number> {
   const drivers = host.drivers();
   const { config } = drivers;
   return withLog(drivers, timeoutMs, async (options) => {
-    await growPartitions({ ...options, spread: config.stream.spread, unsealedMs: unsealedMsOf(config) });
+    await growPartitions({ ...options, spread: config.stream.spread, isByCluster, unsealedMs: unsealedMsOf(config) });
     options.report('the list is active: running processes restart automatically');
   });
 }
 
-/** Returns the age up to which samples of long windows may be in no part yet. A gap there would last for weeks. */
+/** Returns the age up to which rules read samples from the log, and not from the parts of long windows. */
 function unsealedMsOf(config: Drivers['config']): number {
   const reaches = groupsOf(config).map(({ group, leaves }) => {
-    const reachMs = reachOf(leaves.filter(({ long }) => long !== undefined));
+    const reachMs = reachOf(leaves);
     return reachMs === 0 ? 0 : reachMs + group.intervalMs + group.queryOffsetMs + config.dedup.watermark_delay;
   });
   return Math.max(0, ...reaches);
@@ -58,7 +58,7 @@ function groupsOf(config: Drivers['config']): readonly PlannedGroup[] {
     return readRules(config, NO_LOGGER).groups;
   } catch (error) {
     if (!(error instanceof CommandExit)) throw error;
-    console.error(`cannot read the rules, so long windows may lose up to an hour of moved clusters: ${error.message}`);
+    console.error(`cannot read the rules, so their windows may lose up to an hour of moved clusters: ${error.message}`);
     return [];
   }
 }

@@ -2,13 +2,21 @@
 
 import { takes } from '@tandem/admin/operation/parameters';
 
-export const RENEW = {
+const CHANGE = {
   timeoutMs: takes.duration('--timeout <duration>', 'maximum time to wait for the pipeline to drain', '10m'),
+};
+
+export const RENEW = {
+  isByCluster: takes.switch(
+    '--by-cluster',
+    'also move series without a replica label to the partition of their cluster, as in a new log',
+  ),
+  ...CHANGE,
 };
 
 export const GROW = {
   to: takes.text('--to <number>', 'new partition count, a multiple of the current count'),
-  ...RENEW,
+  ...CHANGE,
 };
 
 export const APPLY = {

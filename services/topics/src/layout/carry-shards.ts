@@ -101,11 +101,9 @@ export async function carryCluster(move: MovedCluster, options: CarryOptions): P
   const highs = new Map<string, number>();
   const { from, to, nameOf, config, partitions, unsealedMs, signal } = options;
   const prefix = config.stream.kafka.topic_prefix;
-  // `deduped` is copied from further back, because samples of a series without emitted history would count as new.
-  const windowMs = config.dedup.seam_window + MARGIN_MS;
   for (const [id, reachMs] of [
-    ['deduped', Math.max(2 * windowMs, unsealedMs + MARGIN_MS)],
-    ['samples', windowMs],
+    ['deduped', outputReachMs(config, unsealedMs)],
+    ['samples', config.dedup.seam_window + MARGIN_MS],
   ] as const) {
     const source = { topic: topicName(prefix, id), fromMs: Date.now() - reachMs, signal };
     const keys = keysOf(move, move.after);
@@ -126,6 +124,11 @@ export async function carryCluster(move: MovedCluster, options: CarryOptions): P
     }
   }
   return highs;
+}
+
+/** `deduped` is copied from further back than `samples`, because a series without emitted history would count as new. */
+export function outputReachMs({ dedup }: TopicsConfig, unsealedMs: number): number {
+  return Math.max(2 * (dedup.seam_window + MARGIN_MS), unsealedMs + MARGIN_MS);
 }
 
 function updateNewest(highs: Map<string, number>, headers: RecordHeaders): void {
@@ -167,7 +170,11 @@ function splitByShard(
 }
 
 /** Builds the headers of one part. Every shard keeps the full list of down targets. */
-function partHeaders({ headers }: LogRecord, shard: number | undefined, summary: Group['summary']): RecordHeaders {
+export function partHeaders(
+  { headers }: LogRecord,
+  shard: number | undefined,
+  summary: Group['summary'],
+): RecordHeaders {
   const { minTimestampMs, maxTimestampMs, upSamples, downSamples } = summary;
   const samples = summary.samples + summary.histograms;
   const own = {
@@ -184,7 +191,7 @@ function partHeaders({ headers }: LogRecord, shard: number | undefined, summary:
   return { ...Object.fromEntries(Object.entries(headers).filter(([name]) => !replaced.has(name))), ...headersOf(own) };
 }
 
-async function appendAll(to: RecordAppender, records: readonly OutgoingRecord[]): Promise<void> {
+export async function appendAll(to: RecordAppender, records: readonly OutgoingRecord[]): Promise<void> {
   let batch: OutgoingRecord[] = [];
   let bytes = 0;
   for (const record of records) {

@@ -15,17 +15,21 @@ import {
 import { snapshotEndOffsets } from '../lag/consumer-lag.ts';
 import { withActiveLayout } from '../setup/active-layout.ts';
 import { actualSpread, keysOf, movedClusters } from './carry-shards.ts';
+import { carryUnpaired, movedUnpairedKeys } from './carry-unpaired.ts';
 import { waitUntilDrained } from './drain.ts';
 import { isLayoutLost, withLayoutLock } from './layout-lock.ts';
 import { currentLayout, type LayoutOptions, physicalTopics, retryWhileUnavailable, sealSamples } from './layout.ts';
 import { pauseIngestion } from './pause.ts';
-import { keyText, populateLayout } from './populate-layout.ts';
+import { populateLayout } from './populate-layout.ts';
+import { keyText } from './read-keys.ts';
 
 interface GrowOptions extends LayoutOptions {
   /** The new partition count. The default is the current count. */
   readonly partitions?: number;
   /** The list of spread clusters to activate. The default is the active list. */
   readonly spread?: readonly SpreadClusterLayout[];
+  /** With `spread`, moves the series without a replica to their cluster's partition, if they are not there yet. */
+  readonly isByCluster?: boolean;
 }
 
 /** Leaves room for overhead within the 1 MiB record limit. */
@@ -135,16 +139,20 @@ async function drainedLayout(
   const { log, config, partitions, report, signal } = options;
   const prefix = config.stream.kafka.topic_prefix;
   const view = withActiveLayout(log, config);
+  const wasByCluster = current.isByCluster === true;
+  const isByCluster = wasByCluster || options.isByCluster === true;
   for (;;) {
     const ends = await waitUntilDrained(options);
     const next = await retryWhileUnavailable(signal, async () => {
       const spread = options.spread ?? current.spread ?? (await actualSpread(view, config));
       const moved = await movedClusters(view, prefix, current.spread ?? [], spread);
+      const mayMove = isByCluster && options.spread !== undefined;
+      const unpaired = mayMove ? await movedUnpairedKeys({ ...options, from: view, spread }, wasByCluster) : [];
       const past: PastLayout = {
         version: current.version,
         partitions: current.partitions,
         ends: await physicalEnds(options, current),
-        moved: moved.flatMap((move) => keysOf(move, move.before).map(keyText)),
+        moved: [...moved.flatMap((move) => keysOf(move, move.before)), ...unpaired].map(keyText),
       };
       const version = await unusedVersion(options, current.version + 1);
       const layout: LogLayout = {
@@ -154,11 +162,16 @@ async function drainedLayout(
         spread,
         starts: current.starts,
         isLean: current.isLean,
+        ...(isByCluster && { isByCluster }),
         mergePartitions: current.mergePartitions,
       };
       await log.createTopics(physicalTopics(config, layout));
-      return { layout, moved };
+      return { layout, spread, moved, unpaired };
     });
+    if (next.unpaired.length > 0) report('moving the recent samples of senders without a replica label');
+    await retryWhileUnavailable(signal, () =>
+      carryUnpaired(next.unpaired, next.layout, { ...options, from: view, spread: next.spread }),
+    );
     await populateLayout({ ...options, from: view, next: next.layout, moved: next.moved });
     signal.throwIfAborted();
     // An operator may have unsealed the topic by other means.

@@ -24,6 +24,7 @@ import {
 
 import { carryCluster, keysOf, type MovedCluster } from './carry-shards.ts';
 import { type LayoutOptions, physicalName, retryWhileUnavailable } from './layout.ts';
+import { keyText } from './read-keys.ts';
 
 interface PopulateOptions extends LayoutOptions {
   /** The log in the active layout. */
@@ -91,11 +92,6 @@ function createReplacer(elections: MovedElections, { config, next }: PopulateOpt
     if (moved === undefined) return undefined;
     return moved === null ? [] : movedElection(record, moved, destination);
   };
-}
-
-/** All of Tandem's keys are valid UTF-8. */
-export function keyText(key: Uint8Array): string {
-  return Buffer.from(key).toString();
 }
 
 interface ClustersCopy {

@@ -1,7 +1,7 @@
-import { type LogRecord, partitionOf, type RecordReader } from '@tandem/log';
-import { isBody } from '@tandem/records';
+import { type LogRecord, type RecordReader } from '@tandem/log';
+import { CARRIED_KIND, HEADER, isBody, partitionOfBody } from '@tandem/records';
 
-interface KeysToRead {
+export interface KeysToRead {
   readonly topic: string;
   /** Log time, Unix ms. */
   readonly fromMs: number;
@@ -20,8 +20,10 @@ export async function* readKeys(
   keys: readonly Uint8Array[],
 ): AsyncGenerator<readonly LogRecord[]> {
   const partitions = await log.partitions(source.topic);
-  const used = new Set(keys.map((key) => partitionOf(key, partitions)));
-  const readers = Array.from(used, (partition) => readPartition(log, source, partition, keys));
+  const used = new Set(keys.map((key) => partitionOfBody(key, partitions)));
+  const wanted = new Set(keys.map(keyText));
+  const isWanted = (key: Uint8Array): boolean => wanted.has(keyText(key));
+  const readers = Array.from(used, (partition) => readPartition(log, source, partition, isWanted));
   try {
     const heads = new Map<AsyncGenerator<LogRecord, void>, LogRecord>();
     const advance = async (reader: AsyncGenerator<LogRecord, void>): Promise<void> => {
@@ -46,18 +48,27 @@ export async function* readKeys(
   }
 }
 
-async function* readPartition(
+/** Yields the bodies of one partition whose keys are wanted. */
+export async function* readPartition(
   log: RecordReader,
   { topic, fromMs, signal }: KeysToRead,
   partition: number,
-  keys: readonly Uint8Array[],
+  isWanted: (key: Uint8Array) => boolean,
 ): AsyncGenerator<LogRecord, void> {
-  const isWanted = ({ key, headers }: LogRecord): boolean =>
-    key !== null && isBody(headers) && keys.some((wanted) => Buffer.compare(key, wanted) === 0);
   const from = await log.offsetAt(topic, partition, fromMs);
   const { end } = await log.bounds(topic, partition);
   for await (const { records } of log.read({ topic, partition, from, until: end, signal })) {
-    yield* records.filter(isWanted);
+    yield* records.filter(({ key, headers }) => key !== null && hasSamples(headers) && isWanted(key));
   }
   signal.throwIfAborted();
+}
+
+/** What the last change has copied must be copied again if the next one follows soon. */
+function hasSamples(headers: LogRecord['headers']): boolean {
+  return isBody(headers) || headers[HEADER.kind] === CARRIED_KIND;
+}
+
+/** All of Tandem's keys are valid UTF-8. */
+export function keyText(key: Uint8Array): string {
+  return Buffer.from(key).toString();
 }

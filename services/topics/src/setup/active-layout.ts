@@ -4,12 +4,11 @@ import {
   type InheritanceFilter,
   type Log,
   type LogLayout,
-  partitionOf,
   RepartitionedLog,
   type RepartitionedLogOptions,
   type WriteObserver,
 } from '@tandem/log';
-import { bySeries, isUnpairedKey, withPastWatermark } from '@tandem/records';
+import { bySeries, isUnpairedKey, partitionOfBody, withPastWatermark } from '@tandem/records';
 import type { Component, Supervisor } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -34,25 +33,26 @@ export function withActiveLayout(
   });
 }
 
-/** Readers of these topics filter by cluster themselves. */
+/** Readers of heartbeats filter by cluster themselves. */
 const inheritAll: InheritanceFilter = (record) => record;
 
 /**
  * Keeps the `deduped` records whose key maps to this partition. Keyless records, such as watermarks, belong to every
  * partition. The progress of a rollup source is dropped, because its parts restart after the last recorded result.
  */
-const inheritByKey: InheritanceFilter = (record, from, { partition, partitions }) => {
-  if (record.key !== null && targetPartition(record.key, from.partition, partitions) !== partition) return undefined;
+const inheritByKey: InheritanceFilter = (record, _from, { partition, partitions }) => {
+  if (record.key !== null && partitionOfBody(record.key, partitions) !== partition) return undefined;
   return { ...record, headers: withPastWatermark(record.headers) };
 };
 
-/** Unpaired series stay in their original partition. */
-function targetPartition(key: Uint8Array, from: number, partitions: number): number {
-  return isUnpairedKey(key) ? from : partitionOf(key, partitions);
-}
+/** Readers filter the records of pairs themselves. Dedup would take another partition's unpaired samples as waiting. */
+const inheritSamples: InheritanceFilter = (record, _from, { partition, partitions }) => {
+  const { key } = record;
+  return key !== null && isUnpairedKey(key) && partitionOfBody(key, partitions) !== partition ? undefined : record;
+};
 
 const PAST: RepartitionedLogOptions['past'] = {
-  samples: inheritAll,
+  samples: inheritSamples,
   heartbeats: inheritAll,
   deduped: inheritByKey,
   // Readers of these topics read all partitions.

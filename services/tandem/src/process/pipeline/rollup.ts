@@ -3,7 +3,7 @@ import { type RepartitionedLog, topicName } from '@tandem/log';
 import { createFederation, hasLongWindows } from '@tandem/rollup';
 import { federationSettings, rollupSettings, rulePacker, RulesApi } from '@tandem/rollup/setup';
 import { brokenSetReport, type GroupReport } from '@tandem/rollup/status';
-import { hasRuleSets, longestLookbackOf, mayBringLongWindows, RuleSets } from '@tandem/rule-sources';
+import { clusterLabelsOf, hasRuleSets, longestLookbackOf, mayBringLongWindows, RuleSets } from '@tandem/rule-sources';
 import { TandemError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -39,7 +39,11 @@ export function createRollupParts(
     ...common,
     groupPrefix: prefix,
     settings,
-    layout: () => ({ version: log.layoutVersion, spread: config.stream.spread }),
+    layout: () => ({
+      version: log.layoutVersion,
+      spread: config.stream.spread,
+      byLabels: log.isByCluster ? clusterLabelsOf(config.dedup) : undefined,
+    }),
     isReceiving: () => reception.isOpen(),
     areWindowsOverfull: () => {
       const usage = embeddedDriverOf(log)?.usage();

@@ -146,6 +146,7 @@ function ingest({ config, logger, metrics, encoding }: ServiceOptions, log: Repa
     log,
     reader: log,
     unpairedPartitions: () => log.originalPartitions(),
+    isByCluster: () => log.isByCluster,
     // Kafka's ACLs need not let ingest read `samples`.
     lastTimesTopic: topicName(kafka.topic_prefix, driver === 'kafka' ? 'clusters' : 'samples'),
     settings: ingestSettings(config),

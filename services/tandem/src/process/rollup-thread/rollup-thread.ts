@@ -1,5 +1,5 @@
 import type { RuleSet } from '@tandem/records';
-import { ROLLUP_METRICS, type RollupOptions } from '@tandem/rollup';
+import { ROLLUP_METRICS, type RollupOptions, type SeriesLayout } from '@tandem/rollup';
 import type { StoreSource } from '@tandem/rollup/setup';
 import type { GroupReport } from '@tandem/rollup/status';
 import type { RuleConfig } from '@tandem/rule-sources/config';
@@ -35,11 +35,6 @@ export interface RuleSource {
   readonly store: Plain<StoreSource & { readonly labels: Pick<TandemConfig['dedup'], LabelKey> }> | undefined;
 }
 
-interface Layout {
-  readonly version: number;
-  readonly spread: TandemConfig['stream']['spread'];
-}
-
 type FixedOptions = Plain<Pick<RollupOptions, 'settings' | 'groupPrefix'>>;
 
 type Questions = Required<Pick<RollupOptions, 'isReceiving' | 'areWindowsOverfull'>>;
@@ -54,7 +49,7 @@ export interface RollupWorker {
   readonly replaceRules: (source: RuleSource) => void;
   readonly loadParts: () => Promise<void>;
   readonly stopLoading: () => void;
-  readonly start: (layout: Layout) => Promise<void>;
+  readonly start: (layout: SeriesLayout) => Promise<void>;
   readonly stop: () => Promise<void>;
   readonly readiness: () => string | undefined;
   readonly report: () => readonly GroupReport[];
@@ -64,7 +59,7 @@ export interface RollupWorker {
 export interface RollupThreadOptions extends FixedOptions, Questions, Pick<RollupOptions, 'log' | 'logger'> {
   readonly metrics: Metrics;
   /** It is called at the start, when the gate has loaded the layout. */
-  readonly layout: () => Layout;
+  readonly layout: () => SeriesLayout;
 }
 
 /**

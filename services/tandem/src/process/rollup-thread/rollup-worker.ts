@@ -65,8 +65,8 @@ bridge.offer<RollupWorker>({
   replaceRules: (source) => void rules.replace(plan(source)),
   loadParts: async () => service?.loadParts(loading.signal),
   stopLoading: () => loading.abort(),
-  start: async ({ version, spread }) => {
-    layout = { version, spread };
+  start: async (active) => {
+    layout = active;
     await service?.start();
   },
   stop: async () => service?.stop(),
