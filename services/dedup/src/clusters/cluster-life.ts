@@ -3,7 +3,8 @@
 import { clusterIdOf, clusterKey, singleKey } from '@tandem/records';
 
 import type { AgentState } from '../election/agent-state.ts';
-import { aliveAtOf } from '../election/cluster-silences.ts';
+import { aliveAtOf, usualStepMs, type Watched } from '../election/cluster-silences.ts';
+import type { ClusterState } from '../election/cluster-state.ts';
 import type { SeriesIndex } from '../output/series-index.ts';
 import type { ClaimState } from '../partition/claim-state.ts';
 import { type ClusterName, tableKeyOf } from '../replica-record.ts';
@@ -19,6 +20,9 @@ interface Knowledge extends Pick<ClaimState, 'elections' | 'silences' | 'activeS
 
 /** A pair still had the series that it sent within this time before its last sample. */
 const RECENT_MS = 300_000;
+const COMPARED_SERIES = 1000;
+/** Prometheus keeps a request back for this long by default. */
+const BATCH_DEADLINE_MS = 5000;
 
 export class ClusterLife {
   readonly #known: Knowledge;
@@ -29,40 +33,51 @@ export class ClusterLife {
     this.#settings = settings;
   }
 
-  /**
-   * Judges a silent pair.
-   *
-   * @param agent the cluster's senders without a replica label, if it has any
-   */
-  departureOfPair(name: ClusterName, aliveAtMs: number, agent: AgentState | undefined): Departure | undefined {
+  /** @param agent the cluster's senders without a replica label, if it has any */
+  departureOfPair(
+    name: ClusterName,
+    pair: ClusterState,
+    isSilent: boolean,
+    agent: AgentState | undefined,
+  ): Departure | undefined {
+    const isOutlived = agent?.standing === 'sending' && this.#isOutlived(pair, agent, isSilent);
+    if (isOutlived && (agent.sinceMs > aliveAtOf(pair) || this.#goesOnUnpaired(name))) return 'replaced';
+    if (!isSilent) return undefined;
     if (this.#settings.isEphemeral?.(name.cluster) === true) return 'ephemeral';
-    const key = tableKeyOf(clusterKey(name.tenant, name.cluster));
-    if (this.#known.index.targets(key).haveEnded) return 'targets-ended';
-    const hasAgentBegun = agent?.standing === 'sending' && agent.sinceMs > aliveAtMs;
-    return hasAgentBegun || this.#goesOnUnpaired(name, key) ? 'replaced' : undefined;
+    const { haveEnded } = this.#known.index.targets(tableKeyOf(clusterKey(name.tenant, name.cluster)));
+    return haveEnded ? 'targets-ended' : undefined;
   }
 
-  /** Judges a silent agent. */
-  departureOfAgent({ tenant, cluster }: ClusterName, agent: AgentState): Departure | undefined {
+  departureOfAgent({ tenant, cluster }: ClusterName, agent: AgentState, isSilent: boolean): Departure | undefined {
     const { elections, silences, activeSettings } = this.#known;
+    const pair = elections.get(clusterIdOf(tenant, cluster));
+    if (pair !== undefined && pair.own !== null && this.#isOutlived(agent, pair, isSilent)) return 'replaced';
+    if (!isSilent) return undefined;
     if (this.#settings.isEphemeral?.(cluster) === true) return 'ephemeral';
     if (agent.standing === 'leaving') return 'targets-ended';
-    const pair = elections.get(clusterIdOf(tenant, cluster));
-    if (pair !== undefined && pair.own !== null && aliveAtOf(pair) > agent.heardAtMs) return 'replaced';
     const { forgetAfterMs } = activeSettings.current.elections;
     return forgetAfterMs > 0 && silences.nowMs - agent.heardAtMs >= forgetAfterMs ? 'forgotten' : undefined;
   }
 
+  /**
+   * Checks whether senders have missed a request while others of their name go on. The rules wait for both, so a verdict
+   * must not take as long as one of silence. If it is wrong, the next request takes it back.
+   */
+  #isOutlived(senders: Watched, others: Watched, isSilent: boolean): boolean {
+    const stepMs = usualStepMs(senders);
+    const isOverdue = stepMs > 0 && this.#known.silences.nowMs > aliveAtOf(senders) + stepMs + BATCH_DEADLINE_MS;
+    return (isSilent || isOverdue) && aliveAtOf(others) > aliveAtOf(senders);
+  }
+
   /** Checks whether most series of a pair have newer samples without a replica label, as when one replica lost it first. */
-  #goesOnUnpaired({ tenant, cluster }: ClusterName, key: string): boolean {
+  #goesOnUnpaired({ tenant, cluster }: ClusterName): boolean {
     const { index } = this.#known;
-    const unpairedKey = tableKeyOf(singleKey(tenant, cluster));
-    if (index.sizeOf(unpairedKey) === 0) return false;
+    const key = tableKeyOf(clusterKey(tenant, cluster));
     const own = index.table(key);
-    const unpaired = index.table(unpairedKey);
+    const unpaired = index.table(tableKeyOf(singleKey(tenant, cluster)));
     const sinceMs = index.highMs(key) - RECENT_MS;
     let surplus = 0;
-    for (let row = 0; row < own.size; row++) {
+    for (let row = 0; row < own.size; row += Math.ceil(own.size / COMPARED_SERIES)) {
       if (own.lastMs(row) < sinceMs || own.hasEnded(row)) continue;
       surplus += (unpaired.get(own.high(row), own.low(row)) ?? -Infinity) > own.lastMs(row) ? 1 : -1;
     }

@@ -10,7 +10,7 @@ export const LOOK_MS = 2000;
 /** A silence is stored again once it has grown by this share. A day of it then takes some 150 records. */
 const GROWTH = 0.05;
 
-type Watched = ClusterState | AgentState;
+export type Watched = ClusterState | AgentState;
 
 /** A cluster's senders, and for how long they have been silent if they are. */
 export interface ClusterSilence {
@@ -39,10 +39,14 @@ export function silentAfterMs(lives: readonly Pick<ReplicaLife, 'expectedStepMs'
 
 /** Returns that pause for a cluster's own senders. */
 export function ownSilentAfterMs(state: Watched, announceMs: number): number {
-  if (state.kind === 'agent') return silentAfterMs([{ expectedStepMs: usualPauseMs(state) }], announceMs);
+  return silentAfterMs([{ expectedStepMs: usualStepMs(state) }], announceMs);
+}
+
+/** Returns the usual time between two requests of a cluster's own senders. */
+export function usualStepMs(state: Watched): number {
+  if (state.kind === 'agent') return usualPauseMs(state);
   const { replicas, own } = state;
-  const pace = own ? [{ expectedStepMs: usualPauseMs(own) }] : [];
-  return silentAfterMs([...replicas.slotted, ...pace], announceMs);
+  return Math.max(own ? usualPauseMs(own) : 0, ...replicas.slotted.map(({ expectedStepMs }) => expectedStepMs));
 }
 
 /**

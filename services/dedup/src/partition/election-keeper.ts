@@ -14,8 +14,8 @@ import {
 
 import type { Departure } from '../clusters/cluster-life.ts';
 import { causeFields, clusterOutput, leaseOf, type WrittenCluster } from '../clusters/cluster-records.ts';
-import { aliveAtOf, type ClusterSilence } from '../election/cluster-silences.ts';
-import { isCluster } from '../election/cluster-state.ts';
+import type { ClusterSilence } from '../election/cluster-silences.ts';
+import { type ClusterState, isCluster } from '../election/cluster-state.ts';
 import type { CommandResult, Decision, Election } from '../election/decide.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
 import { setsClockBack } from '../log-time.ts';
@@ -47,8 +47,8 @@ export interface ElectionFollower {
   elected(change: ClusterChange, election: Election): void;
   vacated(change: ClusterChange, epoch: number): void;
   forgotten(change: ClusterChange, epoch: number, why: Forgetting): void;
-  /** Says why nobody misses a pair that has been silent since a log time, if that is so. */
-  departureOf?(name: ClusterName, aliveAtMs: number): Departure | undefined;
+  /** Says why nobody misses a pair, if it is gone. */
+  departureOf?(name: ClusterName, state: ClusterState, isSilent: boolean): Departure | undefined;
   /** Runs when such a pair has been dismissed. */
   left?(change: ClusterChange): void;
   /** The clusters of this partition that have no election. */
@@ -122,14 +122,13 @@ export class ElectionKeeper {
     if (!silences.advance(nowMs)) return;
     const { updateTimeoutMs, updateTimeoutJitterMs } = activeSettings.current.elections;
     for (const { clusterId, state } of elections.entries()) {
-      if (!silences.look(clusterId, state, updateTimeoutMs + updateTimeoutJitterMs)) continue;
+      const isNews = silences.look(clusterId, state, updateTimeoutMs + updateTimeoutJitterMs);
       const name = names.get(clusterId);
-      const isSilent = isCluster(state) && silences.of(clusterId, state) !== undefined;
-      const departure =
-        name !== undefined && isSilent ? this.#follower.departureOf?.(name, aliveAtOf(state)) : undefined;
+      const isSilent = isNews && silences.of(clusterId, state) !== undefined;
+      const departure = name && isCluster(state) ? this.#follower.departureOf?.(name, state, isSilent) : undefined;
       if (name !== undefined && departure !== undefined)
         this.#dismiss({ clusterId, name, offset, transaction }, departure);
-      else this.store(clusterId, offset, transaction);
+      else if (isNews) this.store(clusterId, offset, transaction);
     }
     this.#follower.agents?.look(transaction);
   }

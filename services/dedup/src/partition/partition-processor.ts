@@ -92,7 +92,7 @@ export class PartitionProcessor {
         this.merges.forget(clusterId);
         writeClusterEnd(options, transaction, clusterId, why === 'retired' ? 'retired' : 'noSender');
       },
-      departureOf: (name, aliveAtMs) => life.departureOfPair(name, aliveAtMs, this.#agents.stateOf(name)),
+      departureOf: (name, pair, isSilent) => life.departureOfPair(name, pair, isSilent, this.#agents.stateOf(name)),
       left: ({ clusterId, transaction }) => writeClusterEnd(options, transaction, clusterId, 'noSender'),
       agents: this.#agents,
       configured: (record, transaction) => {

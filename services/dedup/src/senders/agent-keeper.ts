@@ -41,6 +41,8 @@ export class AgentKeeper {
   readonly #options: AgentKeeperOptions;
   /** By cluster id. */
   readonly #entries = new Map<string, Entry>();
+  /** An agent beside a pair ends whenever it pauses. If it came back as a new one, it would seem to replace the pair. */
+  readonly #ended = new Map<string, AgentState>();
 
   constructor(options: AgentKeeperOptions, stored: readonly StoredAgent[]) {
     this.#options = options;
@@ -62,7 +64,10 @@ export class AgentKeeper {
     const entry = this.#entries.get(clusterIdOf(tenant, cluster));
     if (entry === undefined) {
       if (agentNews !== 'up' || this.size >= MAX_AGENTS || !this.#isHome(name)) return;
-      this.#store(this.#open(name, afterRequest(undefined, agentUntilMs, nowMs)), transaction);
+      this.#store(
+        this.#open(name, afterRequest(this.#takeEnded(clusterIdOf(tenant, cluster)), agentUntilMs, nowMs)),
+        transaction,
+      );
     } else if (agentNews === 'shared') {
       if (!isEnding(entry.state)) this.#end(entry, 'ended', transaction);
     } else if (agentNews === 'ended' || agentNews === 'retired') {
@@ -83,7 +88,7 @@ export class AgentKeeper {
         continue;
       }
       const hasChanged = silences.look(entry.id, entry.state, updateTimeoutMs + updateTimeoutJitterMs);
-      if (this.#isSilent(entry) && life.departureOfAgent(entry.name, entry.state) !== undefined)
+      if (life.departureOfAgent(entry.name, entry.state, this.#isSilent(entry)) !== undefined)
         this.#end(entry, 'ended', transaction);
       else if (hasChanged) this.#store(entry, transaction);
     }
@@ -171,8 +176,18 @@ export class AgentKeeper {
     this.#write(name, encodeAgent({ name, state, unheardMs: this.#options.silences.of(id, state) }), transaction);
   }
 
-  #forget({ name }: Entry, transaction: Transaction): void {
-    this.#entries.delete(clusterIdOf(name.tenant, name.cluster));
+  #takeEnded(clusterId: string): AgentState | undefined {
+    const state = this.#ended.get(clusterId);
+    this.#ended.delete(clusterId);
+    return state;
+  }
+
+  #forget({ name, state }: Entry, transaction: Transaction): void {
+    const clusterId = clusterIdOf(name.tenant, name.cluster);
+    this.#entries.delete(clusterId);
+    if (this.#options.elections.get(clusterId) !== undefined) this.#ended.set(clusterId, state);
+    const [oldest = ''] = this.#ended.keys();
+    if (this.#ended.size > MAX_AGENTS) this.#ended.delete(oldest);
     this.#write(name, { value: null }, transaction);
   }
 

@@ -85,3 +85,9 @@ test.each([
   const agent: Agent = { from, scrape: (at) => [scraped(at, AGENT, ['up', 'x'])] };
   expect(await pagesOf('x > 200', [...old, agent])).toEqual(expect.arrayContaining(pages));
 });
+
+test.each([15, 60])('a pair that dies is missed beside an agent with other series every %d s', async (every) => {
+  const old = pair((at, show) => (at > 140 ? [] : [show(DB, ['up', 'y'])]));
+  const agent: Agent = { from: 31, scrape: (at) => ((at - 31) % every === 0 ? [scraped(at, AGENT, ['up'])] : []) };
+  expect(await pagesOf('x > 200', [...old, agent])).toEqual([SILENT]);
+});

@@ -43,7 +43,7 @@ test.each<[string, readonly Agent[], restartsAt: number]>([
   ['a single server becomes a pair', [server(undefined, 1, 130), server('a', 140), server('b', 143)], 210],
   ['its standby comes first', [server(undefined, 1, 220), server('a', 230), server('b', 113)], 150],
   ['a pair becomes a single server', [server('a', 1, 130), server('b', 4, 130), server(undefined, 140)], 150],
-  ['one replica loses its label first', [server('a', 1, 100), server('b', 4, 220), server(undefined, 116)], 240],
+  ['the standby loses its label first', [server('a', 1, 220), server('b', 4, 100), server(undefined, 113)], 225],
 ])('every series counts once if %s', async (_, servers, restartsAt) => {
   const pager = new Pager();
   const stage = stageOf(servers, pager);
