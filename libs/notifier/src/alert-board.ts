@@ -3,9 +3,18 @@ import { isFarAhead } from '@tandem/prometheus/series';
 import { labelValue } from '@tandem/promql';
 import { type Heirs, isIn, RESOLVED_RETENTION_MS, splitSnapshot } from '@tandem/rules/alerts';
 import { LOOKBACK_MS } from '@tandem/rules/groups';
-import { isSnapshot, isSummary, type Snapshot, SnapshotDecoder } from '@tandem/rules/snapshots';
+import {
+  ALERTS_LEFT_OUT,
+  bytesOfSnapshot,
+  isSnapshot,
+  isSummary,
+  type Snapshot,
+  SnapshotDecoder,
+} from '@tandem/rules/snapshots';
+import { FEW_ALERTS_BYTES, type MemoryBudget } from '@tandem/runtime/memory';
 
 import { AnnouncedAlerts, type NewHomes, type Place, type Stored } from './announced-alerts.ts';
+import { fitRules } from './fit-snapshot.ts';
 import { isOverdue } from './pace.ts';
 import type { NotifierSettings } from './settings.ts';
 import { Summaries } from './summaries.ts';
@@ -20,6 +29,10 @@ interface AlertBoardOptions {
   readonly unreadable: (problem: string) => void;
   /** Alerts fired and resolved while the evaluations were catching up. */
   readonly missed: (alerts: number) => void;
+  /** Without one, memory has no limit. */
+  readonly budget?: Pick<MemoryBudget, 'limitBytes' | 'fullBytes'> | undefined;
+  /** Alerts of a rule are left out for lack of memory. */
+  readonly leftOut?: (rule: string, snapshot: Snapshot) => void;
 }
 
 interface PartitionState {
@@ -41,7 +54,7 @@ export class AlertBoard {
   constructor(options: AlertBoardOptions) {
     this.#options = options;
     this.#startedAtMs = options.startedAtMs;
-    this.#summaries = new Summaries(options.unreadable);
+    this.#summaries = new Summaries(() => this.#newDecoder());
   }
 
   get groups(): readonly AnnouncedAlerts[] {
@@ -54,7 +67,7 @@ export class AlertBoard {
   /** Takes any record of `rollups`, and returns whether it completed a snapshot with alerts. */
   add(record: LogRecord, partition: number): boolean {
     const state = this.#partitions.get(partition) ?? {
-      decoder: new SnapshotDecoder(this.#options.unreadable),
+      decoder: this.#newDecoder(),
       settled: record.offset,
     };
     this.#partitions.set(partition, state);
@@ -63,7 +76,8 @@ export class AlertBoard {
     const offset = Math.min(state.settled, record.offset);
     if (snapshot !== undefined || !isSnapshot(record) || isSummary(record)) state.settled = record.offset + 1;
     // The spread comes last, or Node 20 gives each snapshot a hidden class of its own, which slows every round.
-    if (snapshot !== undefined) this.#addSnapshot({ appendedAtMs: record.timestampMs, partition, offset, ...snapshot });
+    if (snapshot !== undefined)
+      this.#addSnapshot({ appendedAtMs: record.timestampMs, partition, offset, ...this.#fit(snapshot) });
     return snapshot !== undefined && (snapshot.rules.length > 0 || snapshot.isFinal);
   }
 
@@ -133,6 +147,23 @@ export class AlertBoard {
         };
       });
   };
+
+  #newDecoder(): SnapshotDecoder {
+    return new SnapshotDecoder(this.#options.unreadable, this.#options.budget?.fullBytes);
+  }
+
+  #fit(snapshot: Snapshot): Snapshot {
+    const { budget, leftOut } = this.#options;
+    if (budget === undefined || bytesOfSnapshot(snapshot) <= FEW_ALERTS_BYTES) return snapshot;
+    const lane = this.#groups.get(idOf(snapshot))?.get(snapshot.cluster);
+    const othersBytes = this.groups.reduce(
+      (sum, other) => (other === lane ? sum : sum + bytesOfSnapshot(other.newest)),
+      0,
+    );
+    const rules = fitRules(snapshot.rules, lane?.announced ?? new Map(), budget.limitBytes - othersBytes);
+    for (const { name, error } of rules) if (error === ALERTS_LEFT_OUT) leftOut?.(name, snapshot);
+    return { ...snapshot, rules };
+  }
 
   #addSnapshot(stored: Stored): void {
     const { tenant, cluster } = stored;

@@ -4,6 +4,7 @@ import type { Heirs } from '@tandem/rules/alerts';
 import type { PlannedGroup } from '@tandem/rules/groups';
 import type { Snapshot } from '@tandem/rules/snapshots';
 import { Supervisor, type Task } from '@tandem/runtime/lifecycle';
+import type { MemoryBudget } from '@tandem/runtime/memory';
 import { type Instruments, type Metrics, throttleLogger } from '@tandem/runtime/telemetry';
 import { inTurn, sleep } from '@tandem/runtime/time';
 
@@ -27,6 +28,8 @@ export interface NotifierOptions extends TermOptions {
   /** The rules in force, which a reload changes. */
   readonly rules: { readonly configured: readonly PlannedGroup[]; readonly heirs: Heirs };
   readonly metrics: Metrics;
+  /** Without one, memory has no limit. */
+  readonly budget?: MemoryBudget;
   /** Counts a snapshot that cannot be decoded. */
   readonly onUnreadable?: () => void;
 }
@@ -61,6 +64,10 @@ export class Notifier {
       unreadable: (problem) => {
         options.onUnreadable?.();
         logger.warn({ problem }, 'cannot decode a snapshot of alerts, so the one before it counts');
+      },
+      budget: options.budget,
+      leftOut: (rule, { tenant, cluster }) => {
+        logger.error({ rule, tenant, cluster }, 'the alerts of a rule exceed the memory budget, so some are not sent');
       },
       missed: (alerts) => {
         if (this.#term !== undefined) this.#metrics.missed.inc(alerts);

@@ -2,7 +2,7 @@ import type { LogRecord } from '@tandem/log';
 import { labelsKey } from '@tandem/promql';
 import { HEADER } from '@tandem/records';
 import { groupNameOf } from '@tandem/rules/groups';
-import { SnapshotDecoder, stateOf } from '@tandem/rules/snapshots';
+import { type SnapshotDecoder, stateOf } from '@tandem/rules/snapshots';
 
 /** The summaries of all tenants that a group has written for one time. */
 interface Last {
@@ -18,10 +18,10 @@ const decoder = new TextDecoder();
 /** Keeps the last summaries of each group, by its `file;name`. */
 export class Summaries {
   readonly #byGroup = new Map<string, Last>();
-  readonly #unreadable: (problem: string) => void;
+  readonly #newDecoder: () => SnapshotDecoder;
 
-  constructor(unreadable: (problem: string) => void) {
-    this.#unreadable = unreadable;
+  constructor(newDecoder: () => SnapshotDecoder) {
+    this.#newDecoder = newDecoder;
   }
 
   add({ key, value, headers, timestampMs }: LogRecord): void {
@@ -47,7 +47,7 @@ export class Summaries {
   }
 
   #firingIn({ records }: Last): ReadonlySet<string> {
-    const pieces = new SnapshotDecoder(this.#unreadable);
+    const pieces = this.#newDecoder();
     const keys = records
       .flatMap((record) => pieces.add(record) ?? [])
       .flatMap(({ tenant, rules }) =>

@@ -72,6 +72,7 @@ export class Rig {
   second = 0;
   settings: NotifierSettings;
   config: Destination['config'] = { alert_relabel_configs: [], survive_outages: false };
+  budgetBytes = Infinity;
   isDown = false;
   isLogFull = false;
   isDedupAway = false;
@@ -100,6 +101,8 @@ export class Rig {
     const count = (what: string, alerts: number): void => void (this.counts[what] = (this.counts[what] ?? 0) + alerts);
     const board = new AlertBoard({
       startedAtMs,
+      budget: { limitBytes: this.budgetBytes, fullBytes: this.budgetBytes },
+      leftOut: (rule) => count(`left out of ${rule}`, 1),
       settings: () => this.settings,
       isConfigured: ({ group }, ruleKey) => this.isConfigured(ruleKey, group),
       heirs: () => this.heirs,

@@ -4,8 +4,10 @@ import { type AlertSnapshot, alertSnapshotRecord, HEADER, headersOf, readHeader 
 import { compress, inflate } from '@tandem/remote-write';
 
 import type { Alert, RuleAlerts, Snapshot } from './alerts/alert.ts';
+import { ALERTS_LEFT_OUT, bytesOfAlert } from './budget/alert-sizes.ts';
 
-export { type Alert, type RuleAlerts, type Snapshot, stateOf } from './alerts/alert.ts';
+export { type Alert, isActive, type RuleAlerts, type Snapshot, stateOf } from './alerts/alert.ts';
+export { ALERTS_LEFT_OUT, bytesOfAlert, bytesOfAlerts, bytesOfSnapshot } from './budget/alert-sizes.ts';
 
 type EncodedRule = AlertSnapshot['rules'][number];
 type EncodedAlert = EncodedRule['alerts'][number];
@@ -107,10 +109,14 @@ function decodeAlert(alert: EncodedAlert): Alert {
 /** Joins the pieces of the snapshots in one partition of `rollups`. */
 export class SnapshotDecoder {
   readonly #unreadable: (problem: string) => void;
-  #rules = new Map<string, RuleAlerts>();
+  readonly #maxRuleBytes: number;
+  readonly #rules = new Map<string, RuleAlerts>();
+  readonly #ruleBytes = new Map<string, number>();
   #nextPiece = 0;
 
-  constructor(unreadable: (problem: string) => void) {
+  /** @param maxRuleBytes a rule loses its alerts beyond this memory, and has an error, so that they do not resolve */
+  constructor(unreadable: (problem: string) => void, maxRuleBytes = Infinity) {
+    this.#maxRuleBytes = maxRuleBytes;
     this.#unreadable = unreadable;
   }
 
@@ -118,19 +124,18 @@ export class SnapshotDecoder {
   add(record: Pick<LogRecord, 'value' | 'headers'>): Snapshot | undefined {
     if (!isSnapshot(record)) return undefined;
     const decoded = this.#decode(record);
-    if (decoded?.piece === 0) this.#rules = new Map();
+    if (decoded?.piece === 0) this.#forget();
     else if (decoded?.piece !== this.#nextPiece) {
       this.#nextPiece = 0;
       return undefined;
     }
     const { tenant, file, group, timeMs, intervalMs, isFinal, piece, pieces, rules } = decoded;
-    for (const { name, key, expression, labels, error, alerts } of rules) {
-      const all = [...(this.#rules.get(key)?.alerts ?? []), ...alerts.map(decodeAlert)];
-      this.#rules.set(key, { name, key, expression, labels: labelsFromTexts(labels), error, alerts: all });
-    }
+    for (const rule of rules) this.#addRule(rule);
     this.#nextPiece = (piece + 1) % pieces;
     if (this.#nextPiece > 0) return undefined;
     const { headers } = record;
+    const joined = [...this.#rules.values()];
+    this.#forget();
     return {
       tenant,
       file,
@@ -139,10 +144,27 @@ export class SnapshotDecoder {
       dueAtMs: readHeader(headers, 'dueAtMs'),
       intervalMs,
       isFinal,
-      rules: [...this.#rules.values()],
+      rules: joined,
       ...(headers[HEADER.kind] === CLUSTER_KIND && { cluster: headers[HEADER.cluster] ?? '' }),
       ...(isSummary(record) && { isSummary: true }),
     };
+  }
+
+  #addRule({ name, key, expression, labels, error, alerts: encoded }: EncodedRule): void {
+    const alerts = [...(this.#rules.get(key)?.alerts ?? [])];
+    let bytes = this.#ruleBytes.get(key) ?? 0;
+    for (const alert of bytes > this.#maxRuleBytes ? [] : encoded.map(decodeAlert)) {
+      bytes += bytesOfAlert(alert);
+      if (bytes <= this.#maxRuleBytes) alerts.push(alert);
+    }
+    const problem = bytes > this.#maxRuleBytes ? error || ALERTS_LEFT_OUT : error;
+    this.#ruleBytes.set(key, bytes);
+    this.#rules.set(key, { name, key, expression, labels: labelsFromTexts(labels), error: problem, alerts });
+  }
+
+  #forget(): void {
+    this.#rules.clear();
+    this.#ruleBytes.clear();
   }
 
   #decode({ value, headers }: Pick<LogRecord, 'value' | 'headers'>): AlertSnapshot | undefined {

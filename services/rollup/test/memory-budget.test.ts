@@ -4,9 +4,12 @@ import type { SeriesInput } from '@tandem/remote-write';
 import { MemoryBudget } from '@tandem/runtime/memory';
 import { untilPasses } from '@tandem/testing';
 
+import { snapshotsIn, summaryOf } from './alerting/alerting-pipeline.ts';
 import { MINUTE, PARTITIONS, Pipeline, planOf, START_MS } from './pipeline.ts';
 
 const BUDGET_BYTES = 400_000;
+/** This has room for the series of all orders, but not for an alert for each. */
+const ALERTS_BUDGET_BYTES = 2_000_000;
 const ORDERS = 600;
 const BY_PATH = 'sum without (pod) (sum_over_time(requests[2m]))';
 
@@ -17,19 +20,24 @@ let budget: MemoryBudget;
 afterEach(() => Promise.all([limited.endAll(), oracle.endAll()]));
 
 /** Names that begin with a capital are alerts. */
-async function start(rules: Record<string, string>, isPerCluster = false): Promise<void> {
+async function start(rules: Record<string, string>, isPerCluster = false, bytes = BUDGET_BYTES): Promise<void> {
   const written = Object.entries(rules).map(([name, expr]) => ({
     [/^[A-Z]/u.test(name) ? 'alert' : 'record']: name,
     expr,
   }));
   limited = new Pipeline({ groups: [] });
   oracle = new Pipeline({ groups: [] });
-  budget = new MemoryBudget(BUDGET_BYTES);
+  budget = new MemoryBudget(bytes);
   limited.budget = budget;
   for (const pipeline of [limited, oracle]) {
     pipeline.groups = planOf({ groups: [{ name: 'g', rules: written }] }, undefined, isPerCluster ? 'g' : undefined);
     await pipeline.startInstance();
   }
+}
+
+async function restart(): Promise<void> {
+  await limited.endInstance('killed');
+  await limited.startInstance();
 }
 
 function seriesOf(cluster: string, paths: readonly string[], minute: number): readonly SeriesInput[] {
@@ -101,8 +109,7 @@ test('a rule over all clusters records no sum that lacks one, in any partition a
   await start({ paths: 'sum by (path) (sum_over_time(requests[2m]))' });
   await send(0, 3);
   await send(4, 5, ORDERS);
-  await limited.endInstance('killed');
-  await limited.startInstance();
+  await restart();
   await send(6, 6, ORDERS);
   await expectNamed('paths');
   await send(7, 13);
@@ -143,14 +150,19 @@ test('a range over recorded series gives way when their churn fills the history'
   expect(gapsIn(/peak/u)).not.toContain(20);
 });
 
-test('a long window keeps the past of the series from before the explosion', async () => {
-  await start({ paths: 'sum_over_time(requests[1d])' });
+test.each([true, false])('a long window has no result until it lacks nothing (restarted: %s)', async (isRestarted) => {
+  await start({ day: 'sum(sum_over_time(requests[100m]))' }, true);
   await send(0, 15);
   await send(16, 17, ORDERS);
-  await expectNamed('paths');
-  await send(18, 82);
+  await send(18, 95);
+  if (isRestarted) await restart();
+  await send(96, 97);
+  await expectNamed('day');
+  await send(98, 123);
+  await expectNamed();
   expectNothingWrong();
-  expect(gapsIn(/path \/a/u)).not.toContain(82);
+  expect(gapsIn(/calm/u)).toEqual([]);
+  expect(gapsIn(/shop/u)).not.toContain(120);
 });
 
 test('the past of a new long window is not read beyond the budget, and the other rules go on', async () => {
@@ -178,3 +190,79 @@ test('a rule goes on while another part of the process has the larger consumer',
   expect(gapsIn(/./u)).toEqual([]);
   expect(other.mustGiveWay()).toBe(true);
 });
+
+/** Describes the matching alerts after the evaluation of a minute. */
+function alertsAt(pipeline: Pipeline, minute: number, wanted: RegExp): readonly string[] {
+  return snapshotsIn(pipeline)
+    .filter(({ timeMs, isSummary }) => timeMs === START_MS + minute * MINUTE && isSummary !== true)
+    .flatMap(({ rules }) => rules.flatMap(({ alerts }) => alerts.map(summaryOf)))
+    .filter((alert) => wanted.test(alert))
+    .sort();
+}
+
+test.each([true, false])(
+  'a rule with an alert for each id fails alone (for each cluster: %s)',
+  async (isPerCluster) => {
+    await start({ Each: 'sum_over_time(requests[1m])', Later: 'max(requests) > 4' }, isPerCluster, ALERTS_BUDGET_BYTES);
+    await send(0, 3);
+    await send(4, 5, ORDERS);
+    await restart();
+    await send(6, 6, ORDERS);
+    await expectNamed('Each');
+    expect(alertsAt(limited, 6, /./u)).toEqual(alertsAt(oracle, 6, /^(?!.*orders)/u));
+    await send(7, 7);
+    await expectNamed();
+    expectNothingWrong();
+    expect(gapsIn(isPerCluster ? /calm|Later/u : /Later/u)).toEqual([]);
+    expect(gapsIn(/Each/u)).toEqual([4, 5, 6]);
+  },
+);
+
+test('alerts that come and go stop at the budget, and those that are over do not keep their rule failing', async () => {
+  await start({ Each: 'sum_over_time(requests[1m])' }, true, ALERTS_BUDGET_BYTES);
+  await send(0, 3);
+  for (let minute = 4; minute <= 8; minute++) await send(minute, minute, 60);
+  await expectNamed('Each');
+  expect(alertsAt(limited, 8, /orders/u)).toEqual(alertsAt(oracle, 8, /orders\/[45]-/u));
+  await send(9, 9, 1);
+  await expectNamed();
+  expect(alertsAt(limited, 9, /firing/u)).toEqual(alertsAt(oracle, 9, /firing/u));
+});
+
+test('a start with less memory than the stored alerts need leaves the other rules running', async () => {
+  await start({ Each: 'sum_over_time(requests[1m])', Later: 'max(requests) > 4' }, true, Infinity);
+  await send(0, 3);
+  await send(4, 4, ORDERS);
+  limited.budget = new MemoryBudget(ALERTS_BUDGET_BYTES);
+  await restart();
+  await send(5, 5, ORDERS);
+  await expectNamed('Each');
+  expect(alertsAt(limited, 5, /orders/u).length).toBeLessThan(ORDERS / 2);
+  expect(alertsAt(limited, 5, /^(?!.*orders)|resolved/u)).toEqual(alertsAt(oracle, 5, /^(?!.*orders)/u));
+});
+
+test.each([true, false])(
+  'partials that wait for a slow source give way (for each cluster: %s)',
+  async (isPerCluster) => {
+    await start({ paths: BY_PATH, smooth: 'sum(sum_over_time(paths[3m]))', total: 'sum(requests)' }, isPerCluster);
+    await send(0, 3);
+    const ids = Array.from({ length: 80 }, (_, id) => `/orders/${id}`);
+    for (const pipeline of [limited, oracle]) {
+      for (let minute = 4; minute <= 20; minute++) {
+        pipeline.nowMs = START_MS + minute * MINUTE - 1000;
+        await pipeline.write(0, seriesOf('shop', ids, minute), 'anonymous', 'shop');
+        await pipeline.write(0, seriesOf('calm', ['/a'], minute), 'anonymous', 'calm');
+        await pipeline.watermark(0, START_MS + minute * MINUTE);
+      }
+    }
+    await untilPasses('the rule to be named', async () => {
+      expect(await limited.metrics.render()).toMatch(/over_budget\{.*name="paths".*label="path"/u);
+    });
+    await send(21, 30);
+    await expectNamed();
+    expectNothingWrong();
+    expect(gapsIn(isPerCluster ? /calm|total/u : /total/u)).toEqual([]);
+    expect(gapsIn(/paths/u)).toContain(4);
+    expect(gapsIn(/./u)).not.toContain(30);
+  },
+);

@@ -11,6 +11,7 @@ import type { Clusters, Inputs, VectorProgram } from '../plan/program.ts';
 import type { External } from '../templates/data.ts';
 import { Queries } from '../templates/queries.ts';
 import { type Alert, isActive, keyOf, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
+import type { AlertRoom, RefusedAlerts, WantedAlert } from './alert-room.ts';
 import { seriesOf } from './alert-series.ts';
 import { expandResults, MAX_ALERTS } from './expand-results.ts';
 import { type Fate, type Fates, type Heir, isIn } from './heirs.ts';
@@ -55,8 +56,11 @@ interface EvaluationOptions {
   readonly offers: ReadonlyMap<string, Alert>;
   readonly sureness?: Sureness | undefined;
   readonly missing: Missing | undefined;
+  /** Without it, memory has no limit. */
+  readonly memory: AlertRoom | undefined;
+  readonly clusterLabel: string;
   /** Takes the snapshot when the evaluation has finished. */
-  readonly keep: (snapshot: Snapshot) => void;
+  readonly keep: (snapshot: Snapshot, refused: readonly RefusedAlerts[]) => void;
 }
 
 /** One evaluation of a group's alerting rules for one lane. */
@@ -66,6 +70,7 @@ export class AlertsEvaluation {
   readonly #hadRules: boolean;
   readonly #options: EvaluationOptions;
   readonly #rules: RuleAlerts[] = [];
+  readonly #refused: RefusedAlerts[] = [];
   readonly #ended: (readonly Label[])[] = [];
   readonly #templateFailures: AlertsOutcome['templateFailures'][number][] = [];
   /** Two rules may have the same series. As in Prometheus, what is written first counts. */
@@ -123,7 +128,7 @@ export class AlertsEvaluation {
     for (const rule of removed) this.#leave(rule, currentKeys);
     const isOver = this.#rules.every(({ alerts }) => alerts.every((alert) => stateOf(alert) === 'resolved'));
     const snapshot = { ...header, isFinal: (header.isFinal || isGone) && isOver, rules: this.#rules };
-    keep(snapshot);
+    keep(snapshot, this.#refused);
     return { snapshot, ended: this.#ended, templateFailures: this.#templateFailures };
   }
 
@@ -199,6 +204,9 @@ export class AlertsEvaluation {
     try {
       const found = inputs === undefined ? [] : planned.program(inputs);
       if (found.length + before.length === 0) return { alerts: NO_ALERTS };
+      // Expanding the templates of too many results would already fill the heap.
+      const tooMany = found.length > before.length ? this.#refuse(rule, inputs, found, before) : undefined;
+      if (tooMany !== undefined) return { alerts: before, error: tooMany };
       const query = inputs === undefined ? () => [] : new Queries(planned, inputs).run;
       const { externalLabels, externalUrl } = external;
       const surroundings = { externalLabels, externalUrl, timeMs, query };
@@ -215,12 +223,36 @@ export class AlertsEvaluation {
         ? withoutMissing({ planned, timeMs, before, results, origins: () => inputs?.origins?.() }, missing, next)
         : next(before, results);
       const active = alerts.filter(({ resolvedAtMs }) => resolvedAtMs === undefined).length;
-      if (limit <= 0 || active <= limit) return { alerts, problem };
+      if (limit <= 0 || active <= limit) return { problem, ...this.#admit(rule, inputs, alerts, before) };
       return { alerts: NO_ALERTS, error: `exceeded limit of ${limit} with ${active} alerts` };
     } catch (error) {
       if (error instanceof EvaluationError) return { alerts: before, error: error.message };
       throw error;
     }
+  }
+
+  /** If new alerts do not fit beside the old ones, those still follow their results. Otherwise they would never make room. */
+  #admit(rule: Alerting, inputs: Inputs | undefined, alerts: readonly Alert[], before: readonly Alert[]): Next {
+    const added = without(alerts, before);
+    if (added.length === 0) return { alerts };
+    const error = this.#refuse(rule, inputs, alerts, before);
+    if (error !== undefined) return { alerts: without(alerts, added), error };
+    this.#options.memory?.replace(before, alerts);
+    return { alerts };
+  }
+
+  /** Returns the rule's error if there is no memory for some alerts, and notes it for the report. */
+  #refuse(
+    { name }: Alerting,
+    inputs: Inputs | undefined,
+    wanted: readonly WantedAlert[],
+    held: readonly Alert[],
+  ): string | undefined {
+    const { memory, header, clusterLabel } = this.#options;
+    const refusal = memory?.refusalOf(wanted, held, clusterLabel);
+    if (refusal === undefined) return undefined;
+    this.#refused.push({ ...refusal, name, tenant: header.tenant, cluster: inputs?.cluster?.value ?? refusal.cluster });
+    return refusal.problem;
   }
 
   /** A failure leaves the alerts of other clusters alone. Those of a cluster that is gone have no results. */

@@ -3,6 +3,7 @@ import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { hasAlertingRules, hasLanePerCluster, isEvaluation, type PlannedGroup } from '../plan/planned-group.ts';
 import type { External } from '../templates/data.ts';
 import { alertBy, isActive, type Snapshot } from './alert.ts';
+import type { AlertRoom, RefusedAlerts } from './alert-room.ts';
 import { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';
 import { followRules } from './follow-rules.ts';
 import type { Fates, PlacedAlert } from './heirs.ts';
@@ -38,10 +39,24 @@ export class GroupAlerts {
   readonly #fates: Fates;
   /** The last snapshots of the lanes that have alerts or failed rules. */
   readonly #byLane = new Map<Lane, Snapshot>();
+  readonly #refused = new WeakMap<Snapshot, readonly RefusedAlerts[]>();
+  readonly #memory: AlertRoom | undefined;
 
-  constructor(external = NOTHING_EXTERNAL, fates = NO_HEIRS) {
+  constructor(external = NOTHING_EXTERNAL, fates = NO_HEIRS, memory?: AlertRoom) {
     this.#external = external;
     this.#fates = fates;
+    this.#memory = memory;
+  }
+
+  get ofLanes(): Iterable<Snapshot> {
+    return this.#byLane.values();
+  }
+
+  /** The rules that had no memory for new alerts at their last evaluation. */
+  get refused(): readonly RefusedAlerts[] {
+    const refused: RefusedAlerts[] = [];
+    for (const snapshot of this.ofLanes) refused.push(...(this.#refused.get(snapshot) ?? []));
+    return refused;
   }
 
   /** The time from which the snapshots in the log have the whole state, or −∞ if there is none. */
@@ -152,7 +167,12 @@ export class GroupAlerts {
         offers: offersIn(previous, rules),
         sureness: this.sureFor?.(tenantOf(lane), header.timeMs),
         missing: this.#missingIn(lane, tick),
-        keep: (snapshot) => this.#keep(snapshot),
+        memory: this.#memory,
+        clusterLabel: this.labelOf(tenantOf(lane)),
+        keep: (snapshot, refused) => {
+          this.#keep(snapshot);
+          if (refused.length > 0) this.#refused.set(snapshot, refused);
+        },
       });
     };
     return new Map(Array.from(new Set(tick.lanes), (lane) => [lane, evaluationOf(lane)]));

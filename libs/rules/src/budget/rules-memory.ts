@@ -8,12 +8,17 @@ import {
 } from '@tandem/runtime/memory';
 
 import type { RuleFailures } from '../evaluate/rule-failures.ts';
-import type { LeafHolding } from '../evaluate/source-stage.ts';
+import type { Shortages } from '../evaluate/shortages.ts';
+import type { LeafHolding, SourceStage } from '../evaluate/source-stage.ts';
 import type { TenantWindows } from '../evaluate/tenant-windows.ts';
 import { ruleNameOf } from '../plan/rule.ts';
+import { AlertsMemory } from './alerts-memory.ts';
+import type { MergeMemory, TenantHolding } from './merge-memory.ts';
 
 /** The budget is checked whenever the windows have grown by this share of it. */
 const CHECK_SHARE = 1 / 256;
+/** Alerts and last results cannot give way. They count for this share at most, so that small rules always run. */
+const PINNED_SHARE = 0.75;
 
 /** The windows of a source or of a history, with the rules that read them. */
 interface BudgetedWindows {
@@ -21,27 +26,40 @@ interface BudgetedWindows {
   readonly failures: RuleFailures;
 }
 
-type TenantHolding = LeafHolding & { readonly tenant: string };
-
 export class NoRoomError extends Error {
   constructor() {
     super('cannot read the past of new rules: its series do not fit into the memory budget');
   }
 }
 
-/** Keeps the windows of all partitions in a thread within the process' memory budget. */
+/** Keeps the windows, partials and alerts of all partitions in a thread within the process' memory budget. */
 export class RulesMemory {
+  readonly alerts: AlertsMemory;
+  readonly merges = new Set<MergeMemory>();
   readonly #budget: MemoryBudget;
   readonly #account: MemoryAccount;
   readonly #report: Pick<OverBudgetReport, 'show'>;
   readonly #releases = new Map<BudgetedWindows, () => void>();
   #shown = new Map<string, () => void>();
   #grownBytes = 0;
+  /** What the merge partitions held at the last count, beyond what the sources here count for their results. */
+  #merged = { waitingBytes: 0, lastResultBytes: 0 };
+  /** The largest consumer at this check, once an alert has asked for it. */
+  #largestBytes: number | undefined;
 
   constructor(budget: MemoryBudget, report: Pick<OverBudgetReport, 'show'>) {
     this.#budget = budget;
     this.#account = budget.open();
     this.#report = report;
+    this.alerts = new AlertsMemory({
+      limitBytes: () => budget.limitBytes * PINNED_SHARE,
+      allows: (bytes, growthBytes) => budget.hasRoomFor(growthBytes) || !this.#isLargest(bytes),
+    });
+  }
+
+  /** What is read back of the stored alerts of one rule. */
+  get maxRuleBytes(): number {
+    return this.#budget.fullBytes;
   }
 
   /** Puts windows under the budget, until the signal aborts or they are released. */
@@ -53,10 +71,13 @@ export class RulesMemory {
     };
     signal.addEventListener('abort', release);
     this.#releases.set(owner, release);
-    owner.windows.onGrowth = (bytes) => {
-      this.#grownBytes += bytes;
-      if (this.#grownBytes > this.#budget.limitBytes * CHECK_SHARE) this.#makeRoom();
-    };
+    owner.windows.onGrowth = (bytes) => this.grow(bytes);
+  }
+
+  /** Learns of new series or partials. Any leaf may give way during this call. */
+  grow(bytes: number): void {
+    this.#grownBytes += bytes;
+    if (this.#grownBytes > this.#budget.limitBytes * CHECK_SHARE) this.#makeRoom();
   }
 
   release(owner: BudgetedWindows): void {
@@ -81,9 +102,14 @@ export class RulesMemory {
 
   /** Call this regularly. Samples and other threads take memory too, and the report follows from here. */
   check(): void {
+    const alerts = [...this.merges].flatMap((merge) => [...merge.alerts.values()]);
+    this.alerts.recount(alerts);
+    this.#largestBytes = undefined;
     this.#makeRoom();
     const before = this.#shown;
-    const failing = [...this.#releases.keys()].flatMap(failingRules);
+    const failing = this.#failingRules();
+    for (const { name, tenant, cluster, label } of alerts.flatMap(({ refused }) => refused))
+      failing.push({ kind: 'rule', name, tenant, cluster, label });
     const byKey = new Map(failing.map((rule) => [JSON.stringify(rule), rule]));
     this.#shown = new Map(Array.from(byKey, ([key, rule]) => [key, before.get(key) ?? this.#report.show(rule)]));
     for (const [key, hide] of before) if (!byKey.has(key)) hide();
@@ -94,29 +120,77 @@ export class RulesMemory {
     this.#account.close();
   }
 
-  /**
-   * The largest consumer is a metric of a cluster, however many leaves and partitions divide it. Its leaves give way one
-   * by one, so a plain sum goes on where only the rule that keeps the label is too large.
-   */
+  #failingRules(): OverBudget[] {
+    const ofWindows = [...this.#releases.keys()].flatMap(({ windows, failures }) =>
+      [...windows.stages].flatMap(([tenant, { shortages }]) => failingRules(tenant, shortages, failures)),
+    );
+    const ofPartials = [...this.merges].flatMap((merge) =>
+      [...merge.shortages].flatMap(([tenant, shortages]) => failingRules(tenant, shortages, merge.failures)),
+    );
+    return [...ofWindows, ...ofPartials];
+  }
+
+  get #stages(): readonly (readonly [tenant: string, stage: SourceStage])[] {
+    return [...this.#releases.keys()].flatMap(({ windows }) => [...windows.stages]);
+  }
+
+  /** A consumer's leaves give way one by one, so a plain sum goes on where only the rule that keeps the label is too large. */
   #makeRoom(): void {
     this.#grownBytes = 0;
-    const { offHeapWeight } = this.#budget;
-    const stages = [...this.#releases.keys()].flatMap(({ windows }) => [...windows.stages]);
     for (;;) {
-      const bytes = stages.reduce((sum, [, stage]) => sum + stage.bytes(offHeapWeight), 0);
+      this.#countMerged();
+      const bytes = this.#bytes();
       // The search for the largest visits every leaf of every cluster, so the whole stands for it while there is room.
       this.#account.hold(bytes, bytes);
       if (!this.#account.mustGiveWay()) return;
-      const all = stages.flatMap(([tenant, stage]) => stage.holdings(offHeapWeight).map((own) => ({ ...own, tenant })));
-      const ofMetric = largest(all, ({ tenant, cluster, leaf }) =>
-        JSON.stringify([tenant, cluster, leaf.program.metric]),
-      );
+      const ofMetric = this.#largestConsumer();
       this.#account.hold(bytes, bytesOf(ofMetric));
       if (!this.#account.mustGiveWay()) return;
       const ofLeaf = largest(ofMetric, ({ leaf }) => leaf.id);
       const label = grownLabel(ofLeaf.flatMap(({ examples }) => examples));
       for (const holding of ofLeaf) holding.giveWay(label);
     }
+  }
+
+  #bytes(): number {
+    const { offHeapWeight, limitBytes } = this.#budget;
+    const { waitingBytes, lastResultBytes } = this.#merged;
+    const pinnedBytes = Math.min(this.alerts.bytes + lastResultBytes, limitBytes * PINNED_SHARE);
+    return this.#stages.reduce((sum, [, stage]) => sum + stage.bytes(offHeapWeight), waitingBytes + pinnedBytes);
+  }
+
+  /** Sources count one tick of their results in advance. More comes from other instances, or piles up behind a slow source. */
+  #countMerged(): void {
+    const waitingBytes = [...this.merges].reduce((sum, merge) => sum + merge.waitingBytes, 0);
+    const lastResultBytes = [...this.merges].reduce((sum, merge) => sum + merge.lastResultBytes, 0);
+    // Asking the sources visits every leaf, which a small amount is not worth.
+    const isSmall = waitingBytes + lastResultBytes <= this.#budget.limitBytes * CHECK_SHARE;
+    const countedBytes = isSmall ? Infinity : this.#stages.reduce((sum, [, stage]) => sum + stage.resultBytes, 0);
+    this.#merged = {
+      lastResultBytes: Math.max(0, lastResultBytes - countedBytes),
+      waitingBytes: Math.max(0, waitingBytes - Math.max(0, countedBytes - lastResultBytes)),
+    };
+  }
+
+  /** A consumer is the windows or the waiting partials of a metric in a cluster, however many leaves and partitions divide them. */
+  #largestConsumer(): readonly TenantHolding[] {
+    const { offHeapWeight } = this.#budget;
+    const keyOf = ({ tenant, cluster, leaf }: TenantHolding): string =>
+      JSON.stringify([tenant, cluster, leaf.program.metric]);
+    const windows = this.#stages.flatMap(([tenant, stage]) =>
+      stage.holdings(offHeapWeight).map((own) => ({ ...own, tenant })),
+    );
+    const ofWindows = largest(windows, keyOf);
+    if (this.#merged.waitingBytes <= bytesOf(ofWindows)) return ofWindows;
+    const partials = [...this.merges].flatMap((merge) => merge.holdings());
+    const ofPartials = largest(partials, keyOf);
+    return bytesOf(ofPartials) > bytesOf(ofWindows) ? ofPartials : ofWindows;
+  }
+
+  #isLargest(bytes: number): boolean {
+    this.#largestBytes ??= bytesOf(this.#largestConsumer());
+    this.#account.hold(this.#bytes(), this.#largestBytes);
+    return this.#budget.isLargest(bytes);
   }
 }
 
@@ -130,16 +204,14 @@ function bytesOf(holdings: readonly LeafHolding[]): number {
   return holdings.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-function failingRules({ windows, failures }: BudgetedWindows): readonly OverBudget[] {
+function failingRules(tenant: string, shortages: Shortages, failures: RuleFailures): readonly OverBudget[] {
   const failing: OverBudget[] = [];
-  for (const [tenant, { shortages }] of windows.stages) {
-    for (const { group, rules } of shortages.isEmpty ? [] : failures.groups) {
-      for (const planned of rules) {
-        // The output of a stream aggregation has no fixed name.
-        const name = planned.rule.record === '' ? group.name : ruleNameOf(planned.rule);
-        for (const { cluster, label } of failures.causesOf(planned, shortages, shortages.provenMs))
-          failing.push({ kind: 'rule', name, tenant, cluster, label });
-      }
+  for (const { group, rules } of shortages.isEmpty ? [] : failures.groups) {
+    for (const planned of rules) {
+      // The output of a stream aggregation has no fixed name.
+      const name = planned.rule.record === '' ? group.name : ruleNameOf(planned.rule);
+      for (const { cluster, label } of failures.causesOf(planned, shortages, shortages.provenMs))
+        failing.push({ kind: 'rule', name, tenant, cluster, label });
     }
   }
   return failing;

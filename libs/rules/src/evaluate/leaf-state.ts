@@ -63,6 +63,13 @@ export class LeafState {
     return [...this.#byCluster.values()].reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
+  /** The number of its partials at the last evaluation. */
+  get results(): number {
+    let results = 0;
+    for (const members of this.#byCluster.values()) results += members.results;
+    return results;
+  }
+
   /** Returns the cluster under which a series would {@link join}. */
   clusterOf(labels: readonly Label[], pair: string): string {
     return this.leaf.perCluster === undefined ? pair : labelValue(this.#groupLabels(labels), CLUSTER);

@@ -72,6 +72,8 @@ interface EvaluationContext {
   readonly lastOf?: (rule: number) => LastRecorded;
   /** Tells whether a rule depends on lost samples. */
   readonly lackOf?: ((rule: PlannedRule) => Lack | undefined) | undefined;
+  /** Tells where a rule fails because this partition has had no memory for its partials. */
+  readonly failuresOf?: (rule: PlannedRule) => readonly RuleFailure[];
   /** The recording rules that depend on a window which is being filled. */
   readonly fills?: ReadonlyMap<PlannedRule, Fill> | undefined;
   /** Returns the previous results of the rule at an index that only the history has got. */
@@ -224,6 +226,7 @@ function inputsOfRules(
     return [
       ...overLimit.map((problem) => ({ cluster: undefined, problem })),
       ...(marked.get(rule) ?? []),
+      ...(context.failuresOf?.(rule) ?? []),
       ...(history?.failuresOf(rule, timeMs) ?? []),
     ];
   };

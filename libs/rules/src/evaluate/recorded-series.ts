@@ -16,6 +16,7 @@ export class RecordedSeries {
   readonly #byLane = new Map<Lane, readonly (readonly Element[])[]>();
 
   readonly #needsValues: boolean;
+  #size = 0;
 
   /** @param needsValues whether rules read their previous values. Otherwise those may be older. */
   constructor(needsValues = false) {
@@ -27,6 +28,11 @@ export class RecordedSeries {
     return [...this.#byLane.keys()];
   }
 
+  /** The number of series of all lanes and rules. */
+  get size(): number {
+    return this.#size;
+  }
+
   /** Returns a rule's previous output for a lane. */
   of(lane: Lane, rule: number): readonly Element[] {
     return this.#byLane.get(lane)?.[rule] ?? NONE;
@@ -36,6 +42,7 @@ export class RecordedSeries {
   restore(recorded: ReadonlyMap<Lane, readonly Element[]>, rules: readonly PlannedRule[]): void {
     for (const [lane, series] of recorded) {
       const byRule = rules.map(({ rule }) => series.filter(({ labels }) => isRecordedAs(rule, labels)));
+      this.#size += countOf(byRule) - countOf(this.#byLane.get(lane) ?? []);
       this.#byLane.set(lane, byRule);
     }
   }
@@ -56,6 +63,7 @@ export class RecordedSeries {
       // New elements that are dropped at once cost the garbage collector far less than those that are kept.
       return !this.#needsValues && areSameSeries(before, outcome.elements) ? before : outcome.elements;
     });
+    this.#size += countOf(current) - countOf(previous);
     if (current.every(({ length }) => length === 0)) this.#byLane.delete(lane);
     else this.#byLane.set(lane, current);
     const replaced = previous.filter((series, index) => series !== current[index] && series.length > 0);
@@ -69,6 +77,10 @@ export class RecordedSeries {
     }
     return ended;
   }
+}
+
+function countOf(byRule: readonly (readonly Element[])[]): number {
+  return byRule.reduce((sum, { length }) => sum + length, 0);
 }
 
 /** Whether two lists have the same series in the same order. */

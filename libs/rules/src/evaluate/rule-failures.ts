@@ -136,9 +136,17 @@ function withSubqueries({ rules }: PlannedGroup): readonly PlannedRule[] {
   return rules.flatMap((rule) => [...(rule.subqueries ?? []), rule]);
 }
 
-function problemOf({ leaf, cluster, label }: Shortage): string {
+/** Returns the clause that names the label that grew, if that is known. */
+export function blameOf(label: string): string {
+  return label === '' ? '' : `, as the label ${JSON.stringify(label)} has too many values`;
+}
+
+function problemOf({ leaf, cluster, label, wholeFromMs }: Shortage): string {
   const place = cluster === '' ? '' : ` in cluster ${JSON.stringify(cluster)}`;
-  const cause = label === '' ? '' : `, as the label ${JSON.stringify(label)} has too many values`;
   const series = `the series of ${leaf.program.metric ?? 'a selector'}${place}`;
-  return `${series} exceeded the memory budget${cause}: the rule returns once a whole window of them fits`;
+  const end =
+    leaf.long !== undefined && wholeFromMs < Infinity
+      ? `, which is not before ${new Date(wholeFromMs).toISOString()}`
+      : '';
+  return `${series} exceeded the memory budget${blameOf(label)}: the rule returns once a whole window of them fits${end}`;
 }

@@ -22,6 +22,8 @@ export interface Shortage {
   readonly retryAtMs: number;
   /** The first evaluation whose window lacks nothing. It is ∞ while the leaf refuses series. */
   wholeFromMs: number;
+  /** It lacks samples up to this evaluation, however soon it takes series again. */
+  lacksUntilMs: number;
 }
 
 /** The shortages of one tenant in one partition. They go by the log's time, so they also pass during a replay. */
@@ -57,10 +59,21 @@ export class Shortages {
     const byCluster = entryOf(this.#byLeaf, cause.leaf.id, () => new Map<string, Shortage>());
     const before = byCluster.get(cause.cluster);
     const first =
-      before !== undefined && before.wholeFromMs > this.provenMs ? before : { ...cause, sinceMs: this.#nowMs };
+      before !== undefined && before.wholeFromMs > this.provenMs
+        ? before
+        : { ...cause, sinceMs: this.#nowMs, lacksUntilMs: -Infinity };
     const shortage = { ...first, retryAtMs: this.#nowMs + RETRY_MS, wholeFromMs: Infinity };
     byCluster.set(cause.cluster, shortage);
     return shortage;
+  }
+
+  /** Notes that a leaf is not whole before a time, although it may go on taking series. */
+  lack(cause: Pick<Shortage, 'leaf' | 'cluster' | 'label'>, untilMs: number): void {
+    const byCluster = entryOf(this.#byLeaf, cause.leaf.id, () => new Map<string, Shortage>());
+    const times = { sinceMs: this.#nowMs, retryAtMs: this.#nowMs, wholeFromMs: untilMs, lacksUntilMs: untilMs };
+    const shortage = entryOf(byCluster, cause.cluster, () => ({ ...cause, ...times, keptBytes: 0 }));
+    shortage.wholeFromMs = Math.max(shortage.wholeFromMs, untilMs);
+    shortage.lacksUntilMs = Math.max(shortage.lacksUntilMs, untilMs);
   }
 
   /**
@@ -78,7 +91,7 @@ export class Shortages {
       for (const shortage of byCluster.values()) {
         if (shortage.wholeFromMs + KEPT_MS < nowMs) byCluster.delete(shortage.cluster);
         if (shortage.wholeFromMs !== Infinity || nowMs < shortage.retryAtMs) continue;
-        shortage.wholeFromMs = refusedUntilMs + windowInMemoryOf(shortage.leaf);
+        shortage.wholeFromMs = Math.max(shortage.lacksUntilMs, refusedUntilMs + windowInMemoryOf(shortage.leaf));
         isRetried = true;
       }
       if (byCluster.size === 0) this.#byLeaf.delete(id);

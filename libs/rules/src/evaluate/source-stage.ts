@@ -251,6 +251,12 @@ export class SourceStage {
     return this.#leafBytes + this.shortages.keptBytes + this.#seriesBytes(offHeapWeight);
   }
 
+  /** The part of {@link bytes} that stands for its results in the merge stage. */
+  get resultBytes(): number {
+    const results = [...this.#leaves.values()].reduce((sum, leaf) => sum + leaf.results, 0);
+    return results * RESULT_BYTES + this.shortages.keptBytes;
+  }
+
   #seriesBytes(offHeapWeight: number): number {
     const heapBytes = this.series * SERIES_BYTES.heap + this.#named.size * SERIES_BYTES.long + this.#store.heapBytes;
     return heapBytes + (this.series * SERIES_BYTES.offHeap + this.#store.offHeapBytes) * offHeapWeight;

@@ -37,6 +37,12 @@ export function indexOfFailures(group: PlannedGroup): number {
   return VIEWS.indexOf('failed') * sourceLeavesOf(group).length;
 }
 
+/** Returns the leaf whose partials are sent under an index. The marks of failing rules have none. */
+export function leafAt(group: PlannedGroup, index: number): Leaf | undefined {
+  const leaves = sourceLeavesOf(group);
+  return index < indexOfFailures(group) ? leaves[index % leaves.length] : undefined;
+}
+
 /** Checks whether a step has any view but the first. */
 export function hasViews(group: PlannedGroup, partials: PartialsByLeaf): boolean {
   const { length } = sourceLeavesOf(group);

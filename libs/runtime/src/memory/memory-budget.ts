@@ -63,6 +63,11 @@ export class MemoryBudget {
     return this.usedBytes + bytes <= this.limitBytes * RETURN_SHARE;
   }
 
+  /** Whether no consumer that can give way is larger than this. */
+  isLargest(bytes: number): boolean {
+    return this.#ledger.isLargest(bytes);
+  }
+
   open(): MemoryAccount {
     const holding: Holding = { bytes: 0, largestBytes: 0 };
     this.#holdings.add(holding);

@@ -1,6 +1,7 @@
 import type { ConditionalLabelDrop, MatcherMode } from '@tandem/alertmanager';
 import type { Log } from '@tandem/log';
 import type { Component } from '@tandem/runtime/lifecycle';
+import type { MemoryBudget } from '@tandem/runtime/memory';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 import type { Clock } from '@tandem/runtime/time';
 
@@ -81,6 +82,8 @@ export interface AlertsOptions extends AlertsConfig {
   readonly heartbeatMs?: number | undefined;
   /** Replaces the limits on how long an expired alert waits for a silent peer, or for its sender after an outage. */
   readonly patienceMs?: number | undefined;
+  /** It bounds the alerts of Tandem's own rules. Without one, memory has no limit. */
+  readonly budget?: Pick<MemoryBudget, 'limitBytes'> | undefined;
   readonly localCopy?: LocalCopy | undefined;
   readonly observers: readonly AlertsObserver[];
   /** Imports external state. It is called after the log has been loaded and before the first flush. */

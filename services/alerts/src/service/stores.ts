@@ -1,4 +1,4 @@
-import { type ConditionalLabelDrop, formatMatchers, type Silence } from '@tandem/alertmanager';
+import { type Alert, type ConditionalLabelDrop, formatMatchers, type Silence } from '@tandem/alertmanager';
 import { describeError } from '@tandem/runtime/errors';
 import { Supervisor } from '@tandem/runtime/lifecycle';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
@@ -16,6 +16,7 @@ import { type SilenceAction, SilenceTopic } from '../silences/silence-topic.ts';
 import { AlertsState } from '../state/alerts-state.ts';
 import { AlertsWriter } from '../state/alerts-writer.ts';
 import { ReadBackCodec } from '../state/read-back-codec.ts';
+import { RuleAlertsRoom, RULES_SOURCE } from '../state/rule-alerts-room.ts';
 import { type AlertsOptions, DEFAULT_HEARTBEAT_MS } from './options.ts';
 import { Saver } from './saver.ts';
 
@@ -128,11 +129,24 @@ export function createStores(
   const state = new AlertsState(name, silences.table, settings.perAlertnameLimit, () =>
     dropped.inc({ reason: 'late-copy' }),
   );
+  const room = new RuleAlertsRoom(options.budget ?? { limitBytes: Infinity });
+  state.onForgotten = (fingerprint) => room.release(fingerprint);
+  const admit = (fingerprint: string, alert: Alert): boolean => {
+    if (state.alerts.get(fingerprint) !== undefined || room.take(fingerprint, alert)) return true;
+    dropped.inc({ reason: 'memory' });
+    throttled.error(
+      { rule: alert.labels.get('alertname') },
+      'the alerts of a rule exceed the memory budget, so new ones are dropped',
+    );
+    return false;
+  };
   const codec = new ReadBackCodec(cluster, name);
   const startedAtMs = options.clock.now();
   const alertsTopic = new FollowedTopic(on(topics.alerts), (key, record) => {
     const decoded = codec.decode(key, record);
     if (decoded.kind === 'unreadable') return decoded.problem;
+    const isOfRule = decoded.kind === 'alert' && decoded.receivedBy === RULES_SOURCE;
+    if (isOfRule && !admit(decoded.fingerprint, decoded.alert)) return undefined;
     // An instance that has started without the log is already notifying when it reads the past.
     if (!isLoaded() && record.timestampMs < startedAtMs) {
       state.replay(decoded, record.timestampMs);

@@ -5,6 +5,7 @@ import type { LastGood } from '@tandem/admin/last-good';
 import type { ConditionalLabelDrop } from '@tandem/alertmanager';
 import { type Log, topicName } from '@tandem/log';
 import { type Component, onStop, Supervisor } from '@tandem/runtime/lifecycle';
+import { processBudget } from '@tandem/runtime/memory';
 import type { SecretFiles } from '@tandem/runtime/secret-files';
 import type { ReadinessCheck, ReloadAnswer, Route } from '@tandem/runtime/server';
 import { type Metrics, type RootLogger, throttleLogger } from '@tandem/runtime/telemetry';
@@ -192,6 +193,7 @@ function createService(
     logger: logger.child({ component: 'alerts' }),
     metrics,
     clock: WALL_CLOCK,
+    budget: processBudget(),
     random: Math.random,
     newId: randomUUID,
   });

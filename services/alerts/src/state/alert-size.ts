@@ -36,7 +36,7 @@ export function lengthOfPairs(field: string, pairs: LabelSet): FieldLength {
   return [field, length];
 }
 
-function totalLength(texts: LabelSet): number {
+export function totalLength(texts: LabelSet): number {
   let length = 0;
   for (const [name, value] of texts) length += name.length + value.length;
   return length;

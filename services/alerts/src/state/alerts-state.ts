@@ -49,6 +49,8 @@ export class AlertsState {
   readonly openings = new GroupOpenings();
   readonly outbox = new Outbox();
   readonly limit: AlertnameLimit;
+  /** Learns of each alert that has left the table. */
+  onForgotten: ((fingerprint: string) => void) | undefined;
   readonly #instance: string;
   readonly #silences: SilenceTable;
   readonly #onLateCopy: (() => void) | undefined;
@@ -210,6 +212,7 @@ export class AlertsState {
       this.#grouping?.groups.forget(fingerprint);
       this.#silences.forgetAlert(fingerprint);
       this.limit.delete(fingerprint, alert);
+      this.onForgotten?.(fingerprint);
       this.#via.delete(fingerprint);
       this.#lifetimesMs.delete(fingerprint);
       this.#incompleteAlerts.delete(fingerprint);

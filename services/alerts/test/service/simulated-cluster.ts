@@ -47,6 +47,7 @@ export interface ProcessOptions {
   readonly reachable?: (topic: string) => boolean;
   readonly latencyMs?: number;
   readonly skewMs?: number;
+  readonly budgetBytes?: number;
   readonly disk?: LocalCopy;
   readonly settings?: Partial<AlertsSettings>;
 }
@@ -144,6 +145,7 @@ export class Process {
       instance: { name: options.name, address: `${options.name}:9094`, version: 'test' },
       heartbeatMs,
       patienceMs,
+      budget: { limitBytes: options.budgetBytes ?? Infinity },
       localCopy: options.disk,
       observers: [
         {

@@ -15,6 +15,8 @@ export interface AlertsSource {
   /** The full name of `rollups`. */
   readonly topic: string;
   readonly signal: AbortSignal;
+  /** The memory beyond which the alerts of a rule are left out. */
+  readonly maxRuleBytes: number;
   readonly unreadable: (problem: string) => void;
 }
 
@@ -41,7 +43,7 @@ export function newestOf(
 
 /** Reads the snapshots that a partition's checkpoint lists, of the groups whose `file;name` is wanted. */
 export async function readSnapshots(
-  { log, topic, signal, unreadable }: AlertsSource,
+  { log, topic, signal, unreadable, maxRuleBytes }: AlertsSource,
   partition: number,
   { snapshotsMs, wentBack }: Checkpoint,
   isWanted: (name: string, timeMs: number) => boolean,
@@ -50,7 +52,7 @@ export async function readSnapshots(
   if (listing.size === 0) return [];
   const from = await log.offsetAt(topic, partition, Math.min(...listing.values()) - CLOCK_SKEW_MS);
   const { end } = await log.bounds(topic, partition);
-  const snapshots = new SnapshotDecoder(unreadable);
+  const snapshots = new SnapshotDecoder(unreadable, maxRuleBytes);
   const found = new Map([...listing.keys()].map((name): [string, Snapshot[]] => [name, []]));
   for await (const { records } of log.read({ topic, partition, from, until: end, signal })) {
     for (const record of records.filter((each) => isSnapshot(each) && !isTakenBack(each, wentBack))) {

@@ -1,8 +1,8 @@
 import type { OutgoingRecord } from '@tandem/log';
-import { type External, GroupAlerts, type Heirs } from '@tandem/rules/alerts';
+import type { External, GroupAlerts, Heirs } from '@tandem/rules/alerts';
 import { groupNameOf, hasAlertingRules, type PlannedGroup } from '@tandem/rules/groups';
+import type { MergeRules } from '@tandem/rules/merge';
 import { encodeSnapshot, type Snapshot } from '@tandem/rules/snapshots';
-import { entryOf } from '@tandem/runtime/maps';
 
 import type { Checkpoint } from '../checkpoint/checkpoint.ts';
 import { NO_CHECKPOINT } from '../checkpoint/format.ts';
@@ -14,28 +14,29 @@ import { type AlertsSource, newestOf, readSnapshots } from './read-alerts.ts';
 interface StoredAlertsOptions extends AlertsSource {
   /** The merge partition's own partition of `rollups`. */
   readonly partition: number;
+  readonly engine: MergeRules;
 }
 
 /** Keeps the alerts of a merge partition's groups equal to their last snapshots (see "Alerting rules" in SPEC.md). */
 export class StoredAlerts {
   readonly #options: StoredAlertsOptions;
-  readonly #byName = new Map<string, GroupAlerts>();
-  #external: External | undefined;
+  readonly #engine: MergeRules;
   #moves: AlertMoves | undefined;
 
   constructor(options: StoredAlertsOptions) {
     this.#options = options;
+    this.#engine = options.engine;
   }
 
   /** For the checkpoint, by which the next owner or primary finds the snapshots. */
   get snapshotsMs(): Checkpoint['snapshotsMs'] {
-    const times = Array.from(this.#byName, ([name, { timeMs }]) => [name, timeMs] as const);
+    const times = Array.from(this.#engine.alerts, ([name, { timeMs }]) => [name, timeMs] as const);
     return new Map(times.filter(([, timeMs]) => timeMs > -Infinity));
   }
 
   /** Returns the alerts that all versions of a group share. */
   of({ id }: Pick<PlannedGroup, 'id'>): GroupAlerts {
-    return this.#named(groupNameOf(id));
+    return this.#engine.alertsOf(groupNameOf(id));
   }
 
   /** Reads this partition's last snapshots back, except those of groups that another primary has continued. */
@@ -43,9 +44,8 @@ export class StoredAlerts {
     { external, heirs }: { readonly external: External; readonly heirs: Heirs },
     checkpoints: readonly Checkpoint[],
   ): Promise<void> {
-    this.#external = external;
     this.#moves = new AlertMoves(this.#options, heirs, external);
-    this.#byName.clear();
+    this.#engine.reset(external, this.#moves);
     const isNewest = (name: string, timeMs: number): boolean => newestOf(checkpoints, name).timeMs <= timeMs;
     await this.#load(checkpoints, this.#options.partition, isNewest);
   }
@@ -87,7 +87,7 @@ export class StoredAlerts {
   retire(running: readonly PlannedGroup[]): readonly OutgoingRecord[] | undefined {
     const { topic, partition } = this.#options;
     const names = new Set(running.map(({ id }) => groupNameOf(id)));
-    const gone = [...this.#byName].filter(
+    const gone = [...this.#engine.alerts].filter(
       ([name, alerts]) => !names.has(name) && alerts.timeMs > -Infinity && !alerts.awaitsHeirs(),
     );
     if (gone.length === 0) return undefined;
@@ -102,13 +102,9 @@ export class StoredAlerts {
   /** Takes the alerts back to a time. Returns the records that keep them so. */
   goBack(timeMs: number): readonly OutgoingRecord[] {
     const { topic, partition } = this.#options;
-    return [...this.#byName].flatMap(([name, alerts]) =>
+    return [...this.#engine.alerts].flatMap(([name, alerts]) =>
       alerts.goBack(timeMs).flatMap((summary) => encodeSnapshot(summary, { group: `${name};`, topic, partition })),
     );
-  }
-
-  #named(name: string): GroupAlerts {
-    return entryOf(this.#byName, name, () => new GroupAlerts(this.#external, this.#moves));
   }
 
   async #load(
@@ -117,6 +113,6 @@ export class StoredAlerts {
     isWanted: (name: string, timeMs: number) => boolean,
   ): Promise<void> {
     const found = await readSnapshots(this.#options, partition, checkpoints[partition] ?? NO_CHECKPOINT, isWanted);
-    for (const { name, timeMs, snapshots } of found) this.#named(name).restore(timeMs, snapshots);
+    for (const { name, timeMs, snapshots } of found) this.#engine.alertsOf(name).restore(timeMs, snapshots);
   }
 }

@@ -1,40 +1,20 @@
 import type { Label } from '@tandem/prometheus/series';
-import { type Element, joined, type LastRecorded, seriesKey, SeriesSet } from '@tandem/promql';
-import type { PartialsByLeaf } from '@tandem/promql/aggregate';
+import { type Element, seriesKey } from '@tandem/promql';
 import type { ProvisionalTick } from '@tandem/promql/window';
-import { type AlertsEvaluation, type AlertsOutcome, GroupAlerts, type Snapshot } from '@tandem/rules/alerts';
-import {
-  evaluateRules,
-  type Fill,
-  partitionerOf,
-  type RecordedHistory,
-  RecordedSeries,
-  type RuleOutcome,
-  type TickOutcome,
-} from '@tandem/rules/evaluate';
-import {
-  hasLanePerCluster,
-  hasRecordingRules,
-  isEvaluation,
-  isRecordedAs,
-  type Leaf,
-  type Origins,
-  type PlannedGroup,
-  type PlannedRule,
-} from '@tandem/rules/groups';
+import type { GroupAlerts, Snapshot } from '@tandem/rules/alerts';
+import { groupNameOf, hasLanePerCluster, isEvaluation, type PlannedGroup } from '@tandem/rules/groups';
 import {
   joinPositions,
   type Lane,
   leadingLaneOf,
-  type MissingClusters,
   notAfter,
   type Pass,
   type Position,
   recordedTimeOf,
   slowestOf,
-  tenantOf,
   timeOf,
 } from '@tandem/rules/lanes';
+import type { GroupMerger, LaneOutcome, LaneTick, MergeRules, RecordedHistory } from '@tandem/rules/merge';
 import { entryOf } from '@tandem/runtime/maps';
 
 import type { Outset } from '../pending/first-steps.ts';
@@ -45,7 +25,6 @@ import type { RollupSettings } from '../settings.ts';
 import { DuplicateSeries } from './duplicate-series.ts';
 import { laneOfResult, type LastOutput, type RecordedOutput } from './last-recorded.ts';
 import { LostTicks } from './lost-ticks.ts';
-import { ProvisionalResults } from './provisional-results.ts';
 
 export interface GroupStateOptions {
   readonly planned: PlannedGroup;
@@ -61,31 +40,12 @@ export interface GroupStateOptions {
   readonly hasBegun: boolean;
   /** Where a version that has not begun goes on from. */
   readonly outset?: Outset;
-  /** The alerts that all versions of the group share. By default it begins without any. */
-  readonly alerts?: GroupAlerts;
+  readonly engine: MergeRules;
 }
 
 /** What `rollups` has of a group. All its versions share it, so no time is recorded twice. */
 export interface LastEvaluation {
   position: Position;
-}
-
-/** A group's results for one lane. */
-export interface LaneOutcome extends TickOutcome {
-  readonly lane: Lane;
-  readonly tenant: string;
-  readonly pass: Pass;
-  readonly elements: readonly Element[];
-  /** Series that the previous evaluation recorded but this one did not. */
-  readonly ended: readonly (readonly Label[])[];
-  /** Series of an earlier version that have ended here. Another partition may go on with them at the same time. */
-  readonly left?: readonly (readonly Label[])[];
-  /** What a provisional pass has added to the history. No store gets it. */
-  readonly provisional?: Recorded | undefined;
-  /** What the history has got of the rules that wait for a fill. No store gets that either. */
-  readonly unstored?: Pick<Recorded, 'elements' | 'ended'> | undefined;
-  /** It is set where the group's alerting rules were evaluated. */
-  readonly alerts?: AlertsOutcome | undefined;
 }
 
 /** The pending evaluations and previous output of one rule group in one merge partition. */
@@ -95,18 +55,12 @@ export class GroupState {
   readonly duplicates = new DuplicateSeries();
   readonly lost = new LostTicks();
   /** The rules that wait for a fill at the tick that is being evaluated. */
-  fills: ReadonlyMap<PlannedRule, Fill> = new Map();
+  fills: LaneTick['fills'] = new Map();
   /** What each source has last said about the lanes that it owes. */
   readonly waits = new Map<number, readonly Wait[]>();
   readonly isFederatedOnly: boolean;
   readonly isPrimary: boolean;
-  readonly #series: RecordedSeries;
-  /** The series of each lane's last pass, if that was provisional. */
-  readonly #provisional = new RecordedSeries();
-  /** The series that the history has of rules which wait for a fill. */
-  readonly #unstored = new RecordedSeries();
-  /** The lanes that it has taken over from an earlier version, and not recorded yet. */
-  readonly #continued = new Set<Lane>();
+  readonly #merger: GroupMerger;
   readonly #last: LastEvaluation;
   readonly #alerts: GroupAlerts;
   #hasBegun: boolean;
@@ -118,10 +72,10 @@ export class GroupState {
   #alerted: Position | undefined;
 
   constructor(options: GroupStateOptions) {
-    const { planned, sources, limits, isPrimary, last, isFederatedOnly, hasBegun, outset, alerts } = options;
-    this.#alerts = alerts ?? new GroupAlerts();
+    const { planned, sources, limits, isPrimary, last, isFederatedOnly, hasBegun, outset, engine } = options;
+    this.#alerts = engine.alertsOf(groupNameOf(planned.id));
     this.planned = planned;
-    this.#series = new RecordedSeries(planned.isCumulative);
+    this.#merger = engine.open(planned, isPrimary, () => this.pending.held());
     this.isFederatedOnly = isFederatedOnly;
     this.isPrimary = isPrimary;
     this.#last = last;
@@ -129,6 +83,7 @@ export class GroupState {
     this.#earlierLanes = planned.laneScheme.adopt(outset?.earlier ?? last.position);
     const first = outset && { ...outset, earlier: this.#earlierLanes };
     this.pending = new PendingEvaluations(planned, sources, limits, hasBegun || !first ? this.#position : first);
+    this.pending.onReceived = (leaves) => engine.received(leaves);
   }
 
   get #position(): Position {
@@ -136,7 +91,7 @@ export class GroupState {
   }
 
   restore({ own, ofEarlierVersions }: LastOutput): void {
-    this.#series.restore(this.#byLane(own), this.planned.rules);
+    this.#merger.restore(this.#byLane(own));
     for (const [lane, elements] of this.#byLane(ofEarlierVersions)) {
       const series = elements.map(({ labels }) => labels);
       this.continueLane(lane, series);
@@ -164,15 +119,12 @@ export class GroupState {
       const isBefore = atMs < timeMs || (!includes(lane) && atMs <= recordedTimeOf(position, lane));
       return isBefore && this.inherits(labels);
     });
-    this.#series.restore(this.#byLane(running), this.planned.rules);
+    this.#merger.restore(this.#byLane(running));
   }
 
   /** Whether the group's primary takes over a series from earlier versions, and ends it if need be. */
   inherits(labels: readonly Label[]): boolean {
-    return (
-      this.planned.primary !== undefined &&
-      this.planned.rules.some((planned) => isRecordedAs(planned.rule, labels) && isFromPrimary(planned, labels))
-    );
+    return this.#merger.inherits(labels);
   }
 
   /**
@@ -182,15 +134,7 @@ export class GroupState {
   continueLane(lane: Lane, series: readonly (readonly Label[])[]): readonly (readonly Label[])[] {
     const { rules } = this.planned;
     const isBehind = recordedTimeOf(this.#position, lane) !== this.#position.atMs;
-    const waiting = isBehind ? rules : [...this.fills.keys()];
-    if (waiting.length === 0) return series;
-    const isTaken = (labels: readonly Label[]): boolean =>
-      (this.isPrimary || !this.inherits(labels)) && waiting.some(({ rule }) => isRecordedAs(rule, labels));
-    const taken = series.filter(isTaken).map((labels) => ({ labels, value: NaN }));
-    const inherited = rules.flatMap((_, rule) => this.#series.of(lane, rule));
-    this.#series.restore(new Map([[lane, [...inherited, ...taken]]]), rules);
-    this.#continued.add(lane);
-    return series.filter((labels) => !isTaken(labels));
+    return this.#merger.takeOver(lane, series, isBehind ? rules : [...this.fills.keys()]);
   }
 
   /** Leaves out the samples that an earlier version has recorded already. */
@@ -254,7 +198,7 @@ export class GroupState {
     const before = this.#position;
     this.lost.forgetBefore(Math.min(timeMs, slowestOf(before)));
     const inHistory = planned.historyLeaves.length > 0 ? (history?.lanesOf(planned) ?? []) : [];
-    const all = [...new Set([...lanes.keys(), ...this.#series.lanes, ...inHistory])].filter((lane) => includes(lane));
+    const all = [...new Set([...lanes.keys(), ...this.#merger.lanes, ...inHistory])].filter((lane) => includes(lane));
     // The history has moved on since, so the last output of its readers is read back instead.
     for (const lane of planned.historyLeaves.length > 0 ? [] : all) {
       if (timeMs === recordedTimeOf(before, lane) && passOf?.(lane) !== 'provisional')
@@ -291,92 +235,16 @@ export class GroupState {
 
   /** Retires the group and returns each lane's last series. */
   retire(): readonly Pick<LaneOutcome, 'lane' | 'ended'>[] {
-    return this.#series.lanes.map((lane) => ({ lane, ended: this.#series.replace(lane, 0, []) }));
+    return this.#merger.retire();
   }
 
-  /** @param partials `undefined` for an inactive lane, whose constants go stale too */
-  #evaluateFor(lane: Lane, timeMs: number, partials: PartialsByLeaf | undefined, run: Run): LaneOutcome {
-    const { planned, isPrimary } = this;
-    const { pass, isReplayed, evaluation, history: recorded } = run;
-    const tenant = tenantOf(lane);
-    const isProvisional = pass === 'provisional';
-    const history = recorded?.of(lane, isProvisional || !hasRecordingRules(planned));
-    const provisional = isProvisional
-      ? new ProvisionalResults(tenant, this.provisionalTick(lane, timeMs), recorded)
-      : undefined;
-    const originsInHistory =
-      recorded && ((leaf: Leaf): Origins => recorded.originsOf(tenant, leaf, timeMs, run.missing));
-    const lost = this.lost.of(lane, timeMs);
-    // The store may have higher totals than the log, so they begin anew.
-    if (lost !== undefined && planned.isCumulative) this.#series.replace(lane, 0, []);
-    const lastOf = (rule: number): LastRecorded => {
-      const series = this.#series.of(lane, rule);
-      return {
-        series: isProvisional ? [...series, ...this.#provisional.of(lane, rule)] : series,
-        isReplayed,
-      };
-    };
-    const isInactive = partials === undefined;
-    const context = { tenant, timeMs, isPrimary, isInactive, history, provisional, originsInHistory, lastOf };
-    const tick = evaluateRules(planned, partials ?? new Map(), {
-      ...context,
-      lackOf: this.lost.lacksOf(planned, lane, timeMs),
-      fills: isProvisional ? undefined : this.fills,
-      unstoredOf: (rule) => this.#unstored.of(lane, rule),
-      alerts: evaluation,
-    });
-    const alerts = evaluation?.finish(isInactive && lane !== tenant);
-    const outcome = { lane, tenant, pass, alerts, provisional: provisional?.recorded };
-    const endedAlerts = alerts?.ended ?? [];
-    if (isProvisional) {
-      if (isEvaluation(planned, timeMs)) this.#provisional.replace(lane, planned.rules.length, tick.outcomes);
-      const outcomes = onlyAlerts(planned, tick.outcomes);
-      return { ...outcome, outcomes, steps: [], elements: elementsOf(outcomes), ended: endedAlerts };
-    }
-    if (pass === 'whole') this.#provisional.replace(lane, 0, []);
-    const elements = elementsOf(tick.outcomes);
-    if (!isEvaluation(planned, timeMs)) return { ...outcome, ...tick, elements, ended: endedAlerts };
-    const ended = this.#series.replace(lane, planned.rules.length, tick.outcomes);
-    const results = { ...outcome, ...tick, elements, unstored: this.#replaceUnstored(lane, tick.outcomes, elements) };
-    if (isReplayed || !this.#continued.has(lane)) return { ...results, ended: [...ended, ...endedAlerts] };
-    if (this.fills.size === 0) this.#continued.delete(lane);
-    return { ...results, ended: endedAlerts, left: ended };
-  }
-
-  #replaceUnstored(lane: Lane, outcomes: readonly RuleOutcome[], stored: readonly Element[]): LaneOutcome['unstored'] {
-    const own = outcomes.map((outcome): RuleOutcome => ({
-      ok: true,
-      elements: outcome.ok ? (outcome.unstored ?? []) : [],
-    }));
-    const elements = elementsOf(own);
-    const gone = this.#unstored.replace(lane, own.length, own);
-    if (elements.length + gone.length === 0) return undefined;
-    const continued = new SeriesSet(stored);
-    return { elements, ended: gone.filter((labels) => !continued.has(labels)) };
+  #evaluateFor(lane: Lane, timeMs: number, partials: LaneTick['partials'], run: Run): LaneOutcome {
+    const { planned, lost, fills } = this;
+    const { isRepeated } = this.provisionalTick(lane, timeMs);
+    const hasLoss = lost.of(lane, timeMs) !== undefined;
+    const lackOf = lost.lacksOf(planned, lane, timeMs);
+    return this.#merger.evaluate({ lane, timeMs, isRepeated, partials, fills, hasLoss, lackOf, ...run });
   }
 }
 
-/** Besides the rules that need it, the primary has the results without any label that selects a partition. */
-function isFromPrimary({ isOnPrimary, leaves = [] }: PlannedRule, labels: readonly Label[]): boolean {
-  const nowhere = -1;
-  const isUnplaced = (leaf: Leaf): boolean =>
-    leaf.perCluster === undefined && partitionerOf(leaf, 1, nowhere)(labels) === nowhere;
-  return isOnPrimary === true || leaves.every(isUnplaced);
-}
-
-function elementsOf(outcomes: readonly RuleOutcome[]): readonly Element[] {
-  return joined(outcomes.map((outcome) => (outcome.ok ? outcome.elements : [])));
-}
-
-function onlyAlerts({ rules }: PlannedGroup, outcomes: readonly RuleOutcome[]): readonly RuleOutcome[] {
-  return outcomes.map((outcome, index) => (rules[index]?.rule.alerting ? outcome : { ok: true, elements: [] }));
-}
-
-interface Run {
-  readonly pass: Pass;
-  /** Whether the tick has been recorded, and is replayed. */
-  readonly isReplayed: boolean;
-  readonly missing: MissingClusters;
-  readonly history?: RecordedHistory | undefined;
-  readonly evaluation?: AlertsEvaluation | undefined;
-}
+type Run = Pick<LaneTick, 'pass' | 'isReplayed' | 'missing' | 'history' | 'evaluation'>;

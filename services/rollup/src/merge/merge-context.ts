@@ -1,6 +1,7 @@
 import type { Claim } from '@tandem/log';
 import type { RulesMemory } from '@tandem/rules/budget';
 import type { PlannedGroup } from '@tandem/rules/groups';
+import type { MergeRules } from '@tandem/rules/merge';
 
 import type { StoredAlerts } from '../alerting/stored-alerts.ts';
 import type { PastOptions } from '../past/past.ts';
@@ -27,6 +28,7 @@ export interface MergeOptions extends Pick<
 export interface MergeContext extends MergeOptions {
   /** Reads until the claim ends. */
   readonly access: LogAccess;
+  readonly engine: MergeRules;
   readonly alerts: StoredAlerts;
   readonly tenants: KnownTenants;
   readonly lostHistory: LostHistory;

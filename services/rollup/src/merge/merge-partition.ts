@@ -1,5 +1,6 @@
 import type { TenantWindows } from '@tandem/rules/evaluate';
 import { groupNameOf, type PlannedGroup } from '@tandem/rules/groups';
+import { MergeRules } from '@tandem/rules/merge';
 
 import { StoredAlerts } from '../alerting/stored-alerts.ts';
 import type { Past } from '../past/past.ts';
@@ -19,14 +20,18 @@ export class MergePartition {
     const { log, claim, settings, observer } = options;
     const { partition, signal } = claim;
     const access = { log, settings, signal };
+    const engine = new MergeRules(options.memory);
     this.#context = {
       ...options,
       access,
+      engine,
       results: this.results,
       tenants: new KnownTenants(settings.silentTenants),
       lostHistory: new LostHistory({ ...access, partition, now: options.now }, claim.progress),
       alerts: new StoredAlerts({
         log,
+        engine,
+        maxRuleBytes: options.memory.maxRuleBytes,
         topic: settings.topics.rollups,
         partition,
         signal,
@@ -49,9 +54,9 @@ export class MergePartition {
   async run(): Promise<void> {
     const { claim, rules } = this.#context;
     let offset = claim.position;
-    // This pins the starting offset for later owners if nothing has been committed yet.
-    await claim.commit(offset, [], claim.progress);
     try {
+      // This pins the starting offset for later owners if nothing has been committed yet.
+      await claim.commit(offset, [], claim.progress);
       // After a change of the rules it resumes from the committed offset, just as a new owner would.
       for (;;) {
         const { changed } = rules;
@@ -63,11 +68,13 @@ export class MergePartition {
       }
     } finally {
       this.#forget(this.#run?.groups ?? [], []);
+      this.#context.engine.close();
     }
   }
 
   /** Drops the status and the metrics of the groups that no version continues. */
   #forget(ended: readonly PlannedGroup[], running: readonly PlannedGroup[]): void {
+    this.#context.engine.retain(running);
     const names = new Set(running.map(({ id }) => groupNameOf(id)));
     for (const planned of ended.filter(({ id }) => !names.has(groupNameOf(id)))) {
       this.results.forget(planned);

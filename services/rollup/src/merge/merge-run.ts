@@ -207,7 +207,7 @@ export class MergeRun {
     const otherIds = new Set(rules.configured.map(({ id }) => id));
     for (const { id } of versions.onPrimary) otherIds.delete(id);
     return new PrimaryHistory({
-      memory: this.#context.memory,
+      engine: this.#context.engine,
       ended: this.#signal,
       log,
       settings,

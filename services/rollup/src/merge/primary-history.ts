@@ -1,9 +1,9 @@
 import { type LogRecord, readToBarrier } from '@tandem/log';
 import { HEADER, isBody, isProvisional, isSubquerySteps, readHeader } from '@tandem/records';
-import type { RulesMemory } from '@tandem/rules/budget';
-import { RecordedHistory, UNSELECTED } from '@tandem/rules/evaluate';
+import { UNSELECTED } from '@tandem/rules/evaluate';
 import { type ClusterLabels, dueRules, LOOKBACK_MS, nextTick, type PlannedGroup } from '@tandem/rules/groups';
 import { type Lane, laneOf, type Position, recordedTimeOf, slowestOf } from '@tandem/rules/lanes';
+import type { MergeRules, RecordedHistory } from '@tandem/rules/merge';
 
 import { readCheckpoint } from '../checkpoint/read.ts';
 import { isTakenBack } from '../checkpoint/went-back.ts';
@@ -21,7 +21,7 @@ type Stored = Pick<LogRecord, 'headers' | 'value'> & Partial<Pick<LogRecord, 'ke
 
 interface PrimaryHistoryOptions extends LogAccess {
   readonly partition: number;
-  readonly memory: RulesMemory;
+  readonly engine: Pick<MergeRules, 'newHistory'>;
   /** Aborts when the history is no longer needed. */
   readonly ended: AbortSignal;
   /** The groups whose primary is this partition. */
@@ -122,9 +122,7 @@ export class PrimaryHistory {
   /** Reads all partitions, because a rule has had no primary before another read it, and primaries move. */
   async #read(timeMs: number): Promise<RecordedHistory> {
     const { log, settings, partition: own, groups, commit, signal } = this.#options;
-    const history = new RecordedHistory(groups, this.#options.clusterLabels);
-    if (this.#history !== undefined) this.#options.memory.release(this.#history);
-    this.#options.memory.watch(history, this.#options.ended);
+    const history = this.#options.engine.newHistory(groups, this.#options.clusterLabels, this.#options.ended);
     this.#readAtMs = timeMs;
     if (history.windows.reachMs === 0) return history;
     await commit();

@@ -1,11 +1,12 @@
 import { FEDERATED_KIND, PROVISIONAL_KIND, SUBQUERY_KIND } from '@tandem/records';
 import { hasAlertingRules, hasLanePerCluster, isEvaluation, type PlannedGroup } from '@tandem/rules/groups';
 import type { Lane } from '@tandem/rules/lanes';
+import type { LaneOutcome } from '@tandem/rules/merge';
 
 import type { Past } from '../past/past.ts';
 import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
 import { encodeRecorded, type RecordAddress, type Recorded } from '../records/rollups.ts';
-import type { GroupState, LaneOutcome } from './group-state.ts';
+import type { GroupState } from './group-state.ts';
 import type { MergeContext } from './merge-context.ts';
 import { reportFailures } from './merge-observer.ts';
 import type { MergeOutbox } from './merge-outbox.ts';

@@ -1,10 +1,11 @@
 import type { PartialsByLeaf } from '@tandem/promql/aggregate';
-import { type External, GroupAlerts } from '@tandem/rules/alerts';
-import { RecordedHistory, SourceStage } from '@tandem/rules/evaluate';
+import type { External } from '@tandem/rules/alerts';
+import { SourceStage } from '@tandem/rules/evaluate';
 import { dueRules, nextTick, type PlannedGroup, type PlannedRule, reachOf } from '@tandem/rules/groups';
 import { levelAt, PER_TENANT } from '@tandem/rules/lanes';
+import { type LaneOutcome, MergeRules, type RecordedHistory } from '@tandem/rules/merge';
 
-import { GroupState, type LaneOutcome } from '../merge/group-state.ts';
+import { GroupState } from '../merge/group-state.ts';
 
 const TENANT = '';
 const NO_LIMITS = { timeoutMs: Infinity, maxPending: Infinity };
@@ -49,11 +50,14 @@ export class RuleRunner {
     this.input = new SourceStage([
       ...new Map(groups.flatMap(({ leaves }) => leaves.map((leaf) => [leaf.id, leaf]))).values(),
     ]);
-    this.#history = new RecordedHistory(groups);
+    this.#history = new MergeRules().newHistory(groups);
   }
 
   begin({ fromMs, stepsFromMs = -Infinity, external }: RunOptions): void {
     const runOf = (group: PlannedGroup, planned: PlannedGroup, firstMs: number, untilMs: number): Run => {
+      // The runs of a group must not share their alerts.
+      const engine = new MergeRules();
+      engine.reset(external);
       const state = new GroupState({
         // All clusters have their samples at once here.
         planned: { ...planned, laneScheme: PER_TENANT },
@@ -63,7 +67,7 @@ export class RuleRunner {
         isFederatedOnly: false,
         hasBegun: false,
         last: { position: levelAt(-Infinity) },
-        alerts: new GroupAlerts(external),
+        engine,
       });
       return { group, state, nextMs: nextTick(planned, firstMs - 1), untilMs };
     };

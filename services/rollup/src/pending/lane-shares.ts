@@ -1,13 +1,13 @@
 // Sorts the partials of one tick by lane, and joins those of all sources for each pass.
 import { labelValue } from '@tandem/promql';
 import type { GroupPartial, PartialsByLeaf } from '@tandem/promql/aggregate';
-import { CLUSTER } from '@tandem/rules/groups';
+import { CLUSTER, hasLanePerCluster, type PlannedGroup } from '@tandem/rules/groups';
 import { type Lane, laneOf, type Pass, passIn, recordingLaneOf } from '@tandem/rules/lanes';
 
 /** A source's partials of one lane. */
 export interface Share {
   readonly source: number;
-  readonly leaves: PartialsByLeaf;
+  readonly leaves: Map<number, readonly GroupPartial[]>;
   readonly pass: Pass;
 }
 
@@ -42,7 +42,12 @@ export function takeShares(all: Map<Lane, Share[]>, isDue: (lane: Lane) => boole
   return { first, second, twice, passOf, isRecordedApart };
 }
 
-export function byCluster(tenants: ReadonlyMap<string, PartialsByLeaf>): ReadonlyMap<Lane, PartialsByLeaf> {
+/** Sorts the partials of a record by the lanes of their group. */
+export function byLane(
+  planned: PlannedGroup,
+  tenants: ReadonlyMap<string, PartialsByLeaf>,
+): ReadonlyMap<Lane, Share['leaves']> {
+  if (!hasLanePerCluster(planned)) return new Map(Array.from(tenants, ([tenant, leaves]) => [tenant, new Map(leaves)]));
   const lanes = new Map<Lane, Map<number, GroupPartial[]>>();
   for (const [tenant, leaves] of tenants) {
     for (const [leaf, partials] of leaves) {

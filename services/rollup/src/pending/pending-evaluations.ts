@@ -1,6 +1,6 @@
 import { isFarAhead } from '@tandem/prometheus/series';
 import type { PartialsByLeaf } from '@tandem/promql/aggregate';
-import { hasLanePerCluster, lastTick, nextTick, type PlannedGroup } from '@tandem/rules/groups';
+import { lastTick, nextTick, type PlannedGroup } from '@tandem/rules/groups';
 import {
   ALL_SENDERS,
   clusterOf,
@@ -21,10 +21,11 @@ import {
   withoutLevelLanes,
   withRecordingLanes,
 } from '@tandem/rules/lanes';
+import type { WaitingPartials } from '@tandem/rules/merge';
 import { entryOf } from '@tandem/runtime/maps';
 
 import { FirstSteps, type Outset } from './first-steps.ts';
-import { byCluster, type Share, takeShares } from './lane-shares.ts';
+import { byLane, type Share, takeShares } from './lane-shares.ts';
 
 /** A record with partials that one source partition sent for a tick, by tenant and leaf. */
 export interface SourcePartials {
@@ -76,6 +77,11 @@ export interface Progress {
   readonly skipped: number;
 }
 
+/** A record of a step, with its partials by lane. */
+interface Piece extends Pick<SourcePartials, 'source' | 'timeMs' | 'missing'> {
+  readonly lanes: ReadonlyMap<Lane, Share['leaves']>;
+}
+
 interface Pending {
   /** The offset of the tick's first record. */
   readonly from: number;
@@ -101,6 +107,8 @@ export function isReturn(
 
 /** Holds one rule group's ticks in a merge partition until all partials of a lane have arrived. */
 export class PendingEvaluations {
+  /** Learns of partials once they are {@link held}, and before they are evaluated. */
+  onReceived: ((leaves: Share['leaves']) => void) | undefined;
   readonly #planned: PlannedGroup;
   readonly #limits: PendingLimits;
   readonly #waiting = new Map<number, Pending>();
@@ -111,7 +119,7 @@ export class PendingEvaluations {
   /** It is set until the first tick is known. */
   #firstSteps: FirstSteps | undefined;
   /** The records of the step that each source is sending, with the first one's offset. */
-  readonly #pieces = new Map<number, { readonly from: number; readonly records: SourcePartials[] }>();
+  readonly #pieces = new Map<number, { readonly from: number; readonly records: Piece[] }>();
   readonly #recordedMs: number;
   #done: Position;
   /** The first offset of the last tick that all sources have reached. */
@@ -144,6 +152,16 @@ export class PendingEvaluations {
     return oldest === Infinity ? undefined : oldest;
   }
 
+  /** Lists the partials that wait. */
+  *held(): Generator<WaitingPartials, void, void> {
+    for (const { records } of this.#pieces.values()) {
+      for (const { timeMs, lanes } of records) for (const [lane, leaves] of lanes) yield { timeMs, lane, leaves };
+    }
+    for (const [timeMs, { shares }] of this.#waiting) {
+      for (const [lane, all] of shares) for (const { leaves } of all) yield { timeMs, lane, leaves };
+    }
+  }
+
   /** Adds a source's record. Duplicates and partials of finished evaluations are ignored. */
   add(partials: SourcePartials, offset: number, appendedMs: number): Progress {
     const { source, timeMs, dueAtMs, isContinuation = false } = partials;
@@ -153,8 +171,10 @@ export class PendingEvaluations {
     const begun = this.#pieces.get(source);
     const isNext = begun !== undefined && partials.isFirst !== true && begun.records[0]?.timeMs === timeMs;
     const step = isNext ? begun : { from: offset, records: [] };
-    step.records.push(partials);
+    const lanes = byLane(this.#planned, partials.tenants);
+    step.records.push({ source, timeMs, lanes, missing: partials.missing });
     this.#pieces.set(source, step);
+    for (const leaves of lanes.values()) this.onReceived?.(leaves);
     if (position === undefined) return NOTHING;
     this.#pieces.delete(source);
     this.#activeMs += Math.min(Math.max(0, appendedMs - this.#appendedMs), this.#limits.timeoutMs / 4);
@@ -230,11 +250,11 @@ export class PendingEvaluations {
     return this.#done.atMs;
   }
 
-  #keep(records: readonly SourcePartials[], from: number, isNew: (lane: Lane) => boolean): void {
+  #keep(records: readonly Piece[], from: number, isNew: (lane: Lane) => boolean): void {
     // The first copy counts. Only a lane's first record in this step can tell whether there is one.
     const isRepeated = new Map<Lane, boolean>();
-    for (const { source, timeMs, tenants, missing = [] } of records) {
-      for (const [lane, leaves] of hasLanePerCluster(this.#planned) ? byCluster(tenants) : tenants) {
+    for (const { source, timeMs, lanes, missing = [] } of records) {
+      for (const [lane, leaves] of lanes) {
         const pass = passIn(lane, isNew);
         if (pass === undefined) continue;
         const { shares, live } = this.#pendingAt(timeMs, from);

@@ -70,7 +70,7 @@ export class GroupVersions {
 
   /** @param checkpoints those of all partitions, in their order */
   static async restore(context: MergeContext, checkpoints: readonly StoredCheckpoint[]): Promise<GroupVersions> {
-    const { log, claim, settings, rules, alerts, access } = context;
+    const { log, claim, settings, rules, access } = context;
     const { deduped, partials } = settings.topics;
     const { partition } = claim;
     const checkpoint = checkpoints[partition] ?? NO_CHECKPOINT;
@@ -94,7 +94,7 @@ export class GroupVersions {
         sources,
         limits: settings.pending,
         isFederatedOnly: rules.isFederatedOnly(planned),
-        alerts: alerts.of(planned),
+        engine: context.engine,
       }),
     });
     for (const group of running.values()) group.restore(lastOf(group.planned));

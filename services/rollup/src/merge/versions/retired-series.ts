@@ -3,10 +3,11 @@ import { seriesKey } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { isFor, isRecordedAs, lastEvaluation, type PlannedGroup, type PlannedRule } from '@tandem/rules/groups';
 import { type Lane, recordedTimeOf, tenantOf } from '@tandem/rules/lanes';
+import type { LaneOutcome } from '@tandem/rules/merge';
 import { entryOf, groupBy } from '@tandem/runtime/maps';
 
 import type { Recorded } from '../../records/rollups.ts';
-import type { GroupState, LaneOutcome } from '../group-state.ts';
+import type { GroupState } from '../group-state.ts';
 import { endTimesAmong } from './moved-series.ts';
 
 /** A version of a group that has stopped. */

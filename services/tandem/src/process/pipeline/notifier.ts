@@ -5,6 +5,7 @@ import { type RepartitionedLog, topicName } from '@tandem/log';
 import { type Destination, Notifier, type NotifierSettings } from '@tandem/notifier';
 import { type ActiveRules, ROLLUP_METRICS } from '@tandem/rollup';
 import { tenantLabelling } from '@tandem/rollup/setup';
+import { processBudget } from '@tandem/runtime/memory';
 import { WALL_CLOCK } from '@tandem/runtime/time';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
@@ -44,6 +45,7 @@ export function createNotifier(
     settings,
     isLogFull,
     metrics,
+    budget: processBudget(),
     clock: WALL_CLOCK,
     logger: logger.child({ component: 'notifier' }),
     topics: { clusters: topicName(prefix, 'clusters'), rollups: topicName(prefix, 'rollups') },

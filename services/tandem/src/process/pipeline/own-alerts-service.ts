@@ -1,4 +1,4 @@
-import { publishAlerts } from '@tandem/alerts';
+import { publishAlerts, RULES_SOURCE } from '@tandem/alerts';
 import { liveMembers } from '@tandem/alerts/admin';
 import { DEFAULT_ALERTS_SETTINGS } from '@tandem/alerts/flags';
 import { type RepartitionedLog, topicName } from '@tandem/log';
@@ -39,7 +39,7 @@ export async function findOwnService({ log, config, isLocal, isExpected }: Optio
       log,
       topic,
       cluster,
-      source: 'rollup',
+      source: RULES_SOURCE,
       settings,
       nowMs: Date.now(),
     });

@@ -1,9 +1,16 @@
 import type { Label } from '@tandem/prometheus/series';
 import type { Element } from '@tandem/promql';
 import type { ProvisionalTick } from '@tandem/promql/window';
-import type { RecordedHistory } from '@tandem/rules/evaluate';
 
-import type { Recorded } from '../records/rollups.ts';
+import type { RecordedHistory } from '../evaluate/recorded-history.ts';
+
+/** The results of one tenant at a tick, and the series that have ended then. */
+export interface TickResults {
+  readonly tenant: string;
+  readonly timeMs: number;
+  readonly elements: readonly Element[];
+  readonly ended: readonly (readonly Label[])[];
+}
 
 /** Gives the results of a provisional pass to the alerts that read the history, and keeps them for the log. */
 export class ProvisionalResults {
@@ -33,7 +40,7 @@ export class ProvisionalResults {
   }
 
   /** All that was added, if anything. */
-  get recorded(): Recorded | undefined {
+  get recorded(): TickResults | undefined {
     if (this.#elements.length + this.#ended.length === 0) return undefined;
     return { tenant: this.#tenant, timeMs: this.#tick.timeMs, elements: this.#elements, ended: this.#ended };
   }

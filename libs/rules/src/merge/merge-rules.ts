@@ -1,0 +1,85 @@
+import { entryOf } from '@tandem/runtime/maps';
+
+import { GroupAlerts } from '../alerts/group-alerts.ts';
+import type { Fates } from '../alerts/heirs.ts';
+import { bytesOfLeaves, MergeMemory, type WaitingPartials } from '../budget/merge-memory.ts';
+import type { RulesMemory } from '../budget/rules-memory.ts';
+import { RecordedHistory } from '../evaluate/recorded-history.ts';
+import type { PlannedGroup } from '../plan/planned-group.ts';
+import type { ClusterLabels } from '../plan/program.ts';
+import type { External } from '../templates/data.ts';
+import { GroupMerger } from './group-merger.ts';
+
+export type { RecordedHistory, WaitingPartials };
+export type { GroupMerger, LaneOutcome, LaneTick } from './group-merger.ts';
+
+/** The rules of one merge partition. All state that grows with their input is made here, under the memory budget. */
+export class MergeRules {
+  readonly #memory: RulesMemory | undefined;
+  readonly #own = new MergeMemory();
+  #external: External | undefined;
+  #fates: Fates | undefined;
+  #history: RecordedHistory | undefined;
+
+  /** @param memory without it, memory has no limit */
+  constructor(memory?: RulesMemory) {
+    this.#memory = memory;
+    memory?.merges.add(this.#own);
+  }
+
+  /** The alerts of each group, by its `file;name`. */
+  get alerts(): ReadonlyMap<string, GroupAlerts> {
+    return this.#own.alerts;
+  }
+
+  /** Forgets all groups and alerts, which are about to be restored under a configuration. */
+  reset(external: External | undefined, fates?: Fates): void {
+    this.#external = external;
+    this.#fates = fates;
+    this.#own.alerts.clear();
+    this.#own.retain([]);
+    this.#history = undefined;
+  }
+
+  /** Returns the alerts that all versions of a group share. */
+  alertsOf(name: string): GroupAlerts {
+    return entryOf(this.#own.alerts, name, () => new GroupAlerts(this.#external, this.#fates, this.#memory?.alerts));
+  }
+
+  /**
+   * Begins a version of a group.
+   *
+   * @param waiting lists its partials that have yet to be evaluated
+   */
+  open(planned: PlannedGroup, isPrimary: boolean, waiting: () => Iterable<WaitingPartials>): GroupMerger {
+    const merger = new GroupMerger(planned, isPrimary, this.#own);
+    this.#own.add({ planned, waiting, lastResults: () => merger.lastResults });
+    return merger;
+  }
+
+  /** Learns of partials that have begun to wait. These or others may give way during the call. */
+  received(leaves: WaitingPartials['leaves']): void {
+    this.#memory?.grow(bytesOfLeaves(leaves));
+  }
+
+  /** Frees all other versions of groups. */
+  retain(running: readonly PlannedGroup[]): void {
+    this.#own.retain(running);
+  }
+
+  /** Returns an empty history, which takes the place of the last one until the signal aborts. */
+  newHistory(
+    groups: readonly PlannedGroup[],
+    labels?: ClusterLabels,
+    signal: AbortSignal = new AbortController().signal,
+  ): RecordedHistory {
+    if (this.#history !== undefined) this.#memory?.release(this.#history);
+    this.#history = new RecordedHistory(groups, labels);
+    this.#memory?.watch(this.#history, signal);
+    return this.#history;
+  }
+
+  close(): void {
+    this.#memory?.merges.delete(this.#own);
+  }
+}
