@@ -35,6 +35,10 @@ export class Shortages {
     return this.#byLeaf.size === 0;
   }
 
+  get nowMs(): number {
+    return this.#nowMs;
+  }
+
   /** A shortage is over if it was whole by this time. A later one may come back with its first results. */
   get provenMs(): number {
     return this.#nowMs - RETRY_MS;
@@ -52,6 +56,10 @@ export class Shortages {
   /** Returns the time from which a leaf has all samples of a cluster, which is −∞ unless it has given way. */
   wholeFromMs({ id }: Leaf, cluster: string): number {
     return this.#byLeaf.get(id)?.get(cluster)?.wholeFromMs ?? -Infinity;
+  }
+
+  isWhole(leaf: Leaf, cluster: string): boolean {
+    return this.wholeFromMs(leaf, cluster) <= this.#nowMs;
   }
 
   /** Begins a shortage, or prolongs one that has not ended. */
@@ -77,13 +85,13 @@ export class Shortages {
   }
 
   /**
-   * Moves the time on, and returns whether any leaf takes series again. One with a range of five minutes that does so at
-   * 12:02 is whole from 12:07.
+   * Moves the time on. A leaf with a range of five minutes that takes series again at 12:02 is whole from 12:07.
    *
    * @param newestMs the time of the newest sample so far, which may have been refused
+   * @returns the time up to which samples were refused, if any leaf takes series again
    */
-  pass(nowMs: number, newestMs: number): boolean {
-    if (nowMs <= this.#nowMs) return false;
+  pass(nowMs: number, newestMs: number): number | undefined {
+    if (nowMs <= this.#nowMs) return undefined;
     this.#nowMs = nowMs;
     const refusedUntilMs = Math.max(nowMs, Math.min(newestMs, nowMs + MAX_AHEAD_MS));
     let isRetried = false;
@@ -96,6 +104,6 @@ export class Shortages {
       }
       if (byCluster.size === 0) this.#byLeaf.delete(id);
     }
-    return isRetried;
+    return isRetried ? refusedUntilMs : undefined;
   }
 }

@@ -22,6 +22,7 @@ import { type ClusterLabels, type Leaf, windowInMemoryOf } from '../plan/program
 import { isFor } from '../plan/rule.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { ActiveClusters } from './active-clusters.ts';
+import { Holes } from './holes.ts';
 import { LeafIndex } from './leaf-index.ts';
 import { LeafLists } from './leaf-lists.ts';
 import { type LeafMembers, RESULT_BYTES } from './leaf-members.ts';
@@ -83,6 +84,7 @@ export class SourceStage {
   readonly pastWindows = new Map<string, PastWindow>();
   readonly clusters = new ActiveClusters();
   readonly shortages = new Shortages();
+  readonly holes: Holes = new Holes(this.shortages, () => Array.from(this.#leaves.values(), ({ leaf }) => leaf));
   /** Learns of each series that is closed for lack of memory, and whose next samples nobody should wait for. */
   onDropped: ((series: number) => void) | undefined;
   readonly #store = new SampleStore();
@@ -177,7 +179,7 @@ export class SourceStage {
 
   /** The time of the oldest sample that a long window selects (Unix ms), or ∞. */
   get oldestSampleMs(): number {
-    let oldestMs = Infinity;
+    let { oldestMs } = this.holes;
     for (const series of this.#named.keys()) oldestMs = Math.min(oldestMs, this.#store.oldestMs(series));
     return oldestMs;
   }
@@ -280,7 +282,9 @@ export class SourceStage {
 
   /** Takes the log's time (Unix ms), by which leaves that have given way take series again. */
   passTime(nowMs: number): void {
-    if (!this.shortages.pass(nowMs, this.#lastSeenMs)) return;
+    const refusedUntilMs = this.shortages.pass(nowMs, this.#lastSeenMs);
+    if (refusedUntilMs === undefined) return;
+    this.holes.close(refusedUntilMs);
     this.#ids.prune((series) => series === REFUSED);
     this.#lists.offerAgain();
   }
@@ -300,6 +304,12 @@ export class SourceStage {
     const isNew = (series: number): boolean =>
       this.#store.oldestMs(series) > sinceMs - SETTLED_MS && !this.#isReferredTo(series);
     const dropped = isLong(state) && all.some(isNew) ? all.filter(isNew) : all;
+    if (isLong(state)) {
+      // A history has no time yet while it is read back.
+      const nowMs = this.shortages.nowMs === -Infinity ? Infinity : this.shortages.nowMs;
+      const fromMs = dropped.reduce((oldestMs, series) => Math.min(oldestMs, this.#store.oldestMs(series)), nowMs);
+      this.holes.open(state.leaf, { cluster, label, fromMs });
+    }
     for (const series of dropped.filter((each) => !this.#closed.has(each))) this.#drop(series, state);
     state.sweep((series) => !this.#lists.holding(series).includes(state));
     this.#ids.prune((series) => series >= 0 && this.#lists.holding(series).length === 0);
@@ -417,6 +427,7 @@ export class SourceStage {
 
   /** Yields the chunks of the series that long windows select. The data of each is valid until the next is yielded. */
   *chunks(tenant: string, range: TimeRange): Generator<PartSeries, void, void> {
+    yield* this.holes.seriesIn(tenant, range);
     const writer = new ByteWriter();
     const window = createWindow();
     for (const [series, { high, low, name }] of this.#named) {
@@ -454,6 +465,7 @@ export class SourceStage {
     const forgetsUnselected = timeMs - this.#unselectedFromMs >= UNSELECTED_TTL_MS;
     if (forgetsUnselected) this.#unselectedFromMs = timeMs;
     this.provisional.sweep();
+    this.holes.forget(keepAfterMs);
     this.#ids.prune((series) => {
       if (series < 0) return forgetsUnselected;
       const list = this.#lists.indexOf(series);

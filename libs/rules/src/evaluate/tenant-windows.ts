@@ -131,6 +131,7 @@ export class TenantWindows {
       let series = stage.find(high, low);
       if (series === undefined) {
         const { labels, cluster } = decodeName(name);
+        if (stage.holes.read(labels)) return;
         series = stage.open(high, low, labels, cluster);
       }
       if (!stage.isInLongWindow(series, windowKey)) return;
