@@ -14,6 +14,7 @@ import { PartIndex } from './long-windows/part-index.ts';
 import { trimParts } from './long-windows/part-trimmer.ts';
 import type { SeriesLayout } from './long-windows/series-owner.ts';
 import { storedBytes } from './long-windows/stored-bytes.ts';
+import { FailureLog } from './merge/failure-log.ts';
 import type { MergeObserver } from './merge/merge-observer.ts';
 import { MergePartition } from './merge/merge-partition.ts';
 import { ROLLUP_METRICS } from './metrics.ts';
@@ -87,6 +88,7 @@ export function createRollup(options: RollupOptions): RollupService {
   const status = new RuleStatus(options.rules);
   const supervisor = new Supervisor(options);
   const memory = new RulesMemory(options.budget ?? new MemoryBudget(), new OverBudgetReport(options.metrics, logger));
+  const failures = new FailureLog(logger);
   const join = ({ group, topic, run }: Stage): Promise<Membership> =>
     log.join({
       group,
@@ -96,7 +98,7 @@ export function createRollup(options: RollupOptions): RollupService {
       onClaim: async (claim) => {
         metrics.claims.inc({ topic });
         try {
-          await run(claim, { metrics, logger, partition: claim.partition });
+          await run(claim, { metrics, logger, failures, partition: claim.partition });
         } finally {
           metrics.claims.dec({ topic });
         }
@@ -282,6 +284,7 @@ async function runAmong<Member>(running: Set<Member>, partition: Member & { run(
 interface PartitionTelemetry {
   readonly metrics: Instruments<typeof ROLLUP_METRICS>;
   readonly logger: Logger;
+  readonly failures: FailureLog;
   readonly partition: number;
 }
 
@@ -345,7 +348,7 @@ function observeSource({ metrics, logger, partition }: PartitionTelemetry): Sour
 }
 
 /** Reports a merge partition's events as metrics and log lines. */
-function observeMerge({ metrics, logger, partition }: PartitionTelemetry): MergeObserver {
+function observeMerge({ metrics, logger, failures, partition }: PartitionTelemetry): MergeObserver {
   const duplicateMetrics = new Set<string>();
   return {
     recorded: (group, timeMs, series) => {
@@ -358,9 +361,9 @@ function observeMerge({ metrics, logger, partition }: PartitionTelemetry): Merge
       metrics.last.set(label, timeMs / 1000);
       metrics.samples.set({ ...label, partition: String(partition) }, series);
     },
-    failed: (group, rule, problem) => {
+    failed: (group, rule, problem, timeMs) => {
       metrics.failures.inc({ rule_group: groupLabel(group) });
-      logger.warn({ group: groupLabel(group), rule, problem }, 'rule evaluation failed');
+      failures.note({ group: groupLabel(group), rule, problem }, timeMs);
     },
     lost: (group) => {
       metrics.lostEvaluations.inc({ rule_group: groupLabel(group) });

@@ -1,9 +1,13 @@
 // The oracle is the same service on the same samples, with all the memory that it wants.
 import { afterEach, expect, test } from '@jest/globals';
+import { HEADER } from '@tandem/records';
 import type { SeriesInput } from '@tandem/remote-write';
+import { lackOf } from '@tandem/rules/reads';
 import { MemoryBudget } from '@tandem/runtime/memory';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { untilPasses } from '@tandem/testing';
 
+import { LOSSES } from '../src/records/losses.ts';
 import { snapshotsIn, summaryOf } from './alerting/alerting-pipeline.ts';
 import { MINUTE, PARTITIONS, Pipeline, planOf, START_MS } from './pipeline.ts';
 
@@ -16,6 +20,7 @@ const BY_PATH = 'sum without (pod) (sum_over_time(requests[2m]))';
 let limited: Pipeline;
 let oracle: Pipeline;
 let budget: MemoryBudget;
+let warnings: string[];
 
 afterEach(() => Promise.all([limited.endAll(), oracle.endAll()]));
 
@@ -29,6 +34,8 @@ async function start(rules: Record<string, string>, isPerCluster = false, bytes 
   oracle = new Pipeline({ groups: [] });
   budget = new MemoryBudget(bytes);
   limited.budget = budget;
+  warnings = [];
+  limited.logger = { ...NO_LOGGER, warn: (_, message) => void warnings.push(message) };
   for (const pipeline of [limited, oracle]) {
     pipeline.groups = planOf({ groups: [{ name: 'g', rules: written }] }, undefined, isPerCluster ? 'g' : undefined);
     await pipeline.startInstance();
@@ -102,7 +109,23 @@ test('a rule for each cluster fails in the exploding one alone, is named, and re
   expectNothingWrong();
   expect(gapsIn(/calm|total/u)).toEqual([]);
   expect(gapsIn(/shop/u)).toEqual([4, 5, 6, 7]);
+  expect(warnings.filter((message) => message === 'rule evaluation failed')).toHaveLength(4);
   await untilPasses('the memory to come back', () => expect(budget.usedBytes).toBeLessThan(BUDGET_BYTES / 10));
+});
+
+test('a merge stage of 0.5.0, which knows losses but no marks, is told of a loss in that cluster', async () => {
+  await start({ paths: BY_PATH }, true);
+  await send(0, 3);
+  await send(4, 4, ORDERS);
+  const [planned] = limited.groups;
+  for (let partition = 0; partition < PARTITIONS; partition++) {
+    const { records } = limited.storage.partition('partials', partition);
+    const losses = records.flatMap(({ headers }) => LOSSES.parse(JSON.parse(headers[HEADER.lost] ?? '[]')));
+    const lacks = planned?.rules.flatMap((rule) =>
+      losses.map((loss) => [loss.of?.cluster, lackOf(planned, rule, loss, START_MS + 4 * MINUTE)?.of]),
+    );
+    expect(lacks).toEqual([['shop', 'samples']]);
+  }
 });
 
 test('a rule over all clusters records no sum that lacks one, in any partition and across a restart', async () => {

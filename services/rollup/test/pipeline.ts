@@ -12,7 +12,7 @@ import { levelAt, slowestOf } from '@tandem/rules/lanes';
 import { planGroups } from '@tandem/rules/planning';
 import { entryOf } from '@tandem/runtime/maps';
 import type { MemoryBudget } from '@tandem/runtime/memory';
-import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { createMetrics, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { until } from '@tandem/testing';
 
 import { readCheckpoints, readCommonPositions } from '../src/checkpoint/read.ts';
@@ -75,6 +75,7 @@ export class Pipeline {
   readonly metrics = createMetrics({ version: 'test', processMetrics: false });
   nowMs = START_MS;
   budget: MemoryBudget | undefined;
+  logger: Logger = NO_LOGGER;
   external = NOTHING_EXTERNAL;
   /** The number of idle partition checks so far. */
   idleChecks = 0;
@@ -131,7 +132,7 @@ export class Pipeline {
       settings: { ...this.#settings, ...settings },
       rules,
       layout: () => ({ version: 0, spread: [] }),
-      logger: NO_LOGGER,
+      logger: this.logger,
       metrics: this.metrics,
       budget: this.budget,
       now: () => this.nowMs,

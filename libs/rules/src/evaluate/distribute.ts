@@ -4,6 +4,7 @@ import { sourceLeavesOf } from '../plan/duplicates.ts';
 import { type PlannedGroup, primaryPartitionOf } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
 import { partitionerOf } from './merge-stage.ts';
+import { clustersIn } from './rule-failures.ts';
 import { indexOfFailures } from './views.ts';
 
 type Share = Map<string, Map<number, readonly GroupPartial[]>>;
@@ -32,6 +33,16 @@ export function distribute(
     }
   }
   return shares;
+}
+
+/** Returns where rules fail for lack of memory. The empty cluster stands for all of its tenant. */
+export function failingIn(
+  group: PlannedGroup,
+  tenants: ReadonlyMap<string, PartialsByLeaf>,
+): readonly { readonly tenant: string; readonly cluster: string }[] {
+  return [...tenants].flatMap(([tenant, partials]) =>
+    Array.from(clustersIn(partials.get(indexOfFailures(group)) ?? []), (cluster) => ({ tenant, cluster })),
+  );
 }
 
 /** Returns a leaf's partials by merge partition. */

@@ -1,4 +1,4 @@
-export { distribute } from './distribute.ts';
+export { distribute, failingIn } from './distribute.ts';
 export { evaluateRules, partitionerOf, type RuleOutcome, type TickOutcome } from './merge-stage.ts';
 export { RecordedHistory } from './recorded-history.ts';
 export { RecordedSeries } from './recorded-series.ts';

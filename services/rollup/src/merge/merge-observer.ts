@@ -5,7 +5,7 @@ import type { Recorded } from '../records/rollups.ts';
 
 export interface MergeObserver {
   recorded(group: PlannedGroup, timeMs: number, series: number): void;
-  failed(group: PlannedGroup, rule: string, problem: string): void;
+  failed(group: PlannedGroup, rule: string, problem: string, timeMs: number): void;
   /** A rule has no result, because it depends on samples that the log has lost. */
   lost(group: PlannedGroup): void;
   templateFailed(group: PlannedGroup, rule: string, problem: string): void;
@@ -21,7 +21,12 @@ export interface MergeObserver {
   gone(group: PlannedGroup): void;
 }
 
-export function reportFailures(observer: MergeObserver, planned: PlannedGroup, { outcomes, steps }: TickOutcome): void {
+export function reportFailures(
+  observer: MergeObserver,
+  planned: PlannedGroup,
+  { outcomes, steps }: TickOutcome,
+  timeMs: number,
+): void {
   for (const { of, outcome } of [
     ...steps,
     ...outcomes.map((outcome, index) => ({ of: planned.rules[index], outcome })),
@@ -30,6 +35,6 @@ export function reportFailures(observer: MergeObserver, planned: PlannedGroup, {
     const withheldFor = outcome.ok ? outcome.withheldFor : undefined;
     if (withheldFor === 'loss') observer.lost(planned);
     if (withheldFor === undefined && problem !== undefined)
-      observer.failed(planned, of === undefined ? '' : ruleNameOf(of.rule) || of.rule.text, problem);
+      observer.failed(planned, of === undefined ? '' : ruleNameOf(of.rule) || of.rule.text, problem, timeMs);
   }
 }

@@ -115,7 +115,7 @@ export class TickRecorder {
     const { observer, alerts: stored } = this.#context;
     const { planned } = group;
     const { lane, tenant, steps, elements, ended, left = [], provisional, unstored, alerts } = outcome;
-    reportFailures(observer, planned, outcome);
+    reportFailures(observer, planned, outcome, timeMs);
     for (const { rule, problem } of alerts?.templateFailures ?? []) observer.templateFailed(planned, rule, problem);
     if (alerts !== undefined) this.#run.outbox.addResults(stored.encode(planned, { ...alerts.snapshot, dueAtMs }));
     if (provisional !== undefined) this.#encode(group, provisional, { kind: PROVISIONAL_KIND });

@@ -4,6 +4,9 @@ import { HEADER } from '@tandem/records';
 import { clusterOf, type Lane, laneOf, tenantOf } from '@tandem/rules/lanes';
 import { z } from 'zod';
 
+/** More places than this are named as one, which keeps the header small. */
+const MAX_SHORTAGES = 20;
+
 export const LOSSES = z.array(
   z.object({
     /** Without it, the samples may be anyone's. */
@@ -12,6 +15,8 @@ export const LOSSES = z.array(
     lastMs: z.number(),
     toMs: z.number(),
     noticedMs: z.number().optional(),
+    /** Whether it only repeats the marks of failing rules, for a release that does not know those. */
+    isShortage: z.boolean().optional(),
   }),
 );
 
@@ -25,6 +30,12 @@ export function isLossOf({ of }: Loss, lane: Lane): boolean {
   return isOfTenant ? of.tenant === tenantOf(lane) : laneOf(of.tenant, of.cluster) === lane;
 }
 
+/** Returns the losses that make a merge stage of 0.5.0 record nothing at a tick, instead of results that lack series. */
+export function shortagesAsLosses(failing: readonly Loss['of'][], timeMs: number): readonly Loss[] {
+  const places = failing.length > MAX_SHORTAGES ? [undefined] : failing;
+  return places.map((of) => ({ of, fromMs: timeMs - 1, lastMs: timeMs, toMs: timeMs, isShortage: true }));
+}
+
 export function lossesHeaderOf(losses: readonly Loss[]): RecordHeaders {
   return losses.length === 0 ? {} : { [HEADER.lost]: JSON.stringify(losses) };
 }
@@ -33,7 +44,7 @@ export function lossesIn(headers: RecordHeaders): readonly Loss[] {
   const text = headers[HEADER.lost];
   if (text === undefined) return [];
   try {
-    return LOSSES.parse(JSON.parse(text));
+    return LOSSES.parse(JSON.parse(text)).filter(({ isShortage }) => isShortage !== true);
   } catch {
     // A later version may have written it.
     return [];

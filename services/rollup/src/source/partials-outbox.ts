@@ -1,9 +1,9 @@
 import type { OutgoingRecord } from '@tandem/log';
-import { distribute } from '@tandem/rules/evaluate';
+import { distribute, failingIn } from '@tandem/rules/evaluate';
 import { primaryPartitionOf } from '@tandem/rules/groups';
 import { type Position, slowestOf } from '@tandem/rules/lanes';
 
-import type { Loss } from '../records/losses.ts';
+import { type Loss, shortagesAsLosses } from '../records/losses.ts';
 import { encodePartials } from '../records/partials.ts';
 import type { SourceEvaluation } from '../schedule/source-evaluator.ts';
 import type { Wait } from '../schedule/waits.ts';
@@ -55,8 +55,9 @@ export class PartialsOutbox {
     const { topic, partitions, ...step } = destination;
     const { position, since, isContinuation = false } = step;
     const isBetween = isContinuation && since === undefined && position !== undefined && slowestOf(position) < timeMs;
+    const lost = [...(step.lost ?? []), ...shortagesAsLosses(failingIn(group, evaluation.tenants), timeMs)];
     const encode = (tenants: SourceEvaluation['tenants'], partition: number): Iterable<OutgoingRecord> =>
-      encodePartials(group.id, { timeMs, tenants, missing, ...step }, topic, partition);
+      encodePartials(group.id, { timeMs, tenants, missing, ...step, lost }, topic, partition);
     // Most merge partitions only learn where the source stands, and that record is the same for all of them.
     let withoutPartials: readonly OutgoingRecord[] | undefined;
     for (const [partition, tenants] of distribute(group, evaluation.tenants, partitions).entries()) {
