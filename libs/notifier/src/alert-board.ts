@@ -149,7 +149,9 @@ export class AlertBoard {
   };
 
   #newDecoder(): SnapshotDecoder {
-    return new SnapshotDecoder(this.#options.unreadable, this.#options.budget?.fullBytes);
+    const { unreadable, budget, settings } = this.#options;
+    const clusterLabelOf = (tenant: string): string => settings().clusterLabelOf(tenant);
+    return new SnapshotDecoder(unreadable, budget && { limitBytes: budget.fullBytes, clusterLabelOf });
   }
 
   #fit(snapshot: Snapshot): Snapshot {

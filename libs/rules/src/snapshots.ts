@@ -2,9 +2,11 @@ import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import { labelsFromTexts, labelsToTexts } from '@tandem/promql';
 import { type AlertSnapshot, alertSnapshotRecord, HEADER, headersOf, readHeader } from '@tandem/records';
 import { compress, inflate } from '@tandem/remote-write';
+import { entryOf } from '@tandem/runtime/maps';
 
 import type { Alert, RuleAlerts, Snapshot } from './alerts/alert.ts';
-import { ALERTS_LEFT_OUT, bytesOfAlert } from './budget/alert-sizes.ts';
+import { ALERTS_LEFT_OUT } from './budget/alert-sizes.ts';
+import { ReadBack, type ReadLimit } from './budget/read-back.ts';
 
 export { type Alert, isActive, type RuleAlerts, type Snapshot, stateOf } from './alerts/alert.ts';
 export { ALERTS_LEFT_OUT, bytesOfAlert, bytesOfAlerts, bytesOfSnapshot } from './budget/alert-sizes.ts';
@@ -109,14 +111,14 @@ function decodeAlert(alert: EncodedAlert): Alert {
 /** Joins the pieces of the snapshots in one partition of `rollups`. */
 export class SnapshotDecoder {
   readonly #unreadable: (problem: string) => void;
-  readonly #maxRuleBytes: number;
+  readonly #limit: ReadLimit | undefined;
   readonly #rules = new Map<string, RuleAlerts>();
-  readonly #ruleBytes = new Map<string, number>();
+  readonly #alerts = new Map<string, ReadBack>();
   #nextPiece = 0;
 
-  /** @param maxRuleBytes a rule loses its alerts beyond this memory, and has an error, so that they do not resolve */
-  constructor(unreadable: (problem: string) => void, maxRuleBytes = Infinity) {
-    this.#maxRuleBytes = maxRuleBytes;
+  /** @param limit a rule loses its alerts beyond it, and has an error, so that they do not resolve */
+  constructor(unreadable: (problem: string) => void, limit?: ReadLimit) {
+    this.#limit = limit;
     this.#unreadable = unreadable;
   }
 
@@ -130,7 +132,7 @@ export class SnapshotDecoder {
       return undefined;
     }
     const { tenant, file, group, timeMs, intervalMs, isFinal, piece, pieces, rules } = decoded;
-    for (const rule of rules) this.#addRule(rule);
+    for (const rule of rules) this.#addRule(rule, tenant);
     this.#nextPiece = (piece + 1) % pieces;
     if (this.#nextPiece > 0) return undefined;
     const { headers } = record;
@@ -150,21 +152,23 @@ export class SnapshotDecoder {
     };
   }
 
-  #addRule({ name, key, expression, labels, error, alerts: encoded }: EncodedRule): void {
-    const alerts = [...(this.#rules.get(key)?.alerts ?? [])];
-    let bytes = this.#ruleBytes.get(key) ?? 0;
-    for (const alert of bytes > this.#maxRuleBytes ? [] : encoded.map(decodeAlert)) {
-      bytes += bytesOfAlert(alert);
-      if (bytes <= this.#maxRuleBytes) alerts.push(alert);
-    }
-    const problem = bytes > this.#maxRuleBytes ? error || ALERTS_LEFT_OUT : error;
-    this.#ruleBytes.set(key, bytes);
-    this.#rules.set(key, { name, key, expression, labels: labelsFromTexts(labels), error: problem, alerts });
+  #addRule({ name, key, expression, labels, error, alerts }: EncodedRule, tenant: string): void {
+    const read = entryOf(this.#alerts, key, () => new ReadBack(tenant, this.#limit));
+    for (const alert of alerts) read.add(decodeAlert(alert));
+    const problem = read.isComplete ? error : error || ALERTS_LEFT_OUT;
+    this.#rules.set(key, {
+      name,
+      key,
+      expression,
+      labels: labelsFromTexts(labels),
+      error: problem,
+      alerts: read.alerts,
+    });
   }
 
   #forget(): void {
     this.#rules.clear();
-    this.#ruleBytes.clear();
+    this.#alerts.clear();
   }
 
   #decode({ value, headers }: Pick<LogRecord, 'value' | 'headers'>): AlertSnapshot | undefined {

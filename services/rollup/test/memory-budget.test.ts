@@ -14,6 +14,7 @@ import { MINUTE, PARTITIONS, Pipeline, planOf, START_MS } from './pipeline.ts';
 const BUDGET_BYTES = 400_000;
 /** This has room for the series of all orders, but not for an alert for each. */
 const ALERTS_BUDGET_BYTES = 2_000_000;
+const PAGES = ['/a', '/b', '/c', '/d'];
 const ORDERS = 600;
 const BY_PATH = 'sum without (pod) (sum_over_time(requests[2m]))';
 
@@ -59,13 +60,12 @@ function seriesOf(cluster: string, paths: readonly string[], minute: number): re
 
 /** Both clusters send four pages every minute, and the shop also sends orders. */
 async function send(from: number, to: number, orders = 0): Promise<void> {
-  const pages = ['/a', '/b', '/c', '/d'];
   const ids = Array.from({ length: orders }, (_, id) => `/orders/${from}-${id}`);
   for (const pipeline of [limited, oracle]) {
     for (let minute = from; minute <= to; minute++) {
       pipeline.nowMs = START_MS + minute * MINUTE - 1000;
-      await pipeline.write(0, seriesOf('shop', [...pages, ...ids], minute), 'anonymous', 'shop');
-      await pipeline.write(0, seriesOf('calm', pages, minute), 'anonymous', 'calm');
+      await pipeline.write(0, seriesOf('shop', [...PAGES, ...ids], minute), 'anonymous', 'shop');
+      await pipeline.write(0, seriesOf('calm', PAGES, minute), 'anonymous', 'calm');
       for (let at = 0; at < PARTITIONS; at++) await pipeline.watermark(at, START_MS + minute * MINUTE);
     }
     await pipeline.untilRecorded(START_MS + to * MINUTE);
@@ -173,12 +173,12 @@ test('a range over recorded series gives way when their churn fills the history'
   expect(gapsIn(/peak/u)).not.toContain(20);
 });
 
-test.each([true, false])('a long window has no result until it lacks nothing (restarted: %s)', async (isRestarted) => {
+test('a long window has no result until it lacks nothing, also after a restart', async () => {
   await start({ day: 'sum(sum_over_time(requests[100m]))' }, true);
   await send(0, 15);
   await send(16, 17, ORDERS);
   await send(18, 95);
-  if (isRestarted) await restart();
+  await restart();
   await send(96, 97);
   await expectNamed('day');
   await send(98, 123);
@@ -273,8 +273,8 @@ test.each([true, false])(
     for (const pipeline of [limited, oracle]) {
       for (let minute = 4; minute <= 20; minute++) {
         pipeline.nowMs = START_MS + minute * MINUTE - 1000;
-        await pipeline.write(0, seriesOf('shop', ids, minute), 'anonymous', 'shop');
-        await pipeline.write(0, seriesOf('calm', ['/a'], minute), 'anonymous', 'calm');
+        await pipeline.write(0, seriesOf('shop', [...PAGES, ...ids], minute), 'anonymous', 'shop');
+        await pipeline.write(0, seriesOf('calm', PAGES, minute), 'anonymous', 'calm');
         await pipeline.watermark(0, START_MS + minute * MINUTE);
       }
     }

@@ -57,8 +57,8 @@ export class RulesMemory {
     });
   }
 
-  /** What is read back of the stored alerts of one rule. */
-  get maxRuleBytes(): number {
+  /** The budget before any halving. Stored alerts are read back up to this, so that a halving ends none. */
+  get fullBytes(): number {
     return this.#budget.fullBytes;
   }
 

@@ -3,6 +3,7 @@ import { entryOf } from '@tandem/runtime/maps';
 import { GroupAlerts } from '../alerts/group-alerts.ts';
 import type { Fates } from '../alerts/heirs.ts';
 import { bytesOfLeaves, MergeMemory, type WaitingPartials } from '../budget/merge-memory.ts';
+import type { ReadLimit } from '../budget/read-back.ts';
 import type { RulesMemory } from '../budget/rules-memory.ts';
 import { RecordedHistory } from '../evaluate/recorded-history.ts';
 import type { PlannedGroup } from '../plan/planned-group.ts';
@@ -30,6 +31,12 @@ export class MergeRules {
   /** The alerts of each group, by its `file;name`. */
   get alerts(): ReadonlyMap<string, GroupAlerts> {
     return this.#own.alerts;
+  }
+
+  /** The limit under which stored alerts must be read. */
+  get readLimit(): ReadLimit {
+    const alerts = new GroupAlerts(this.#external);
+    return { limitBytes: this.#memory?.fullBytes ?? Infinity, clusterLabelOf: (tenant) => alerts.labelOf(tenant) };
   }
 
   /** Forgets all groups and alerts, which are about to be restored under a configuration. */

@@ -2,6 +2,7 @@
 import type { RecordReader } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import { groupNameOf } from '@tandem/rules/groups';
+import type { MergeRules } from '@tandem/rules/merge';
 import { isSnapshot, type Snapshot, SnapshotDecoder } from '@tandem/rules/snapshots';
 
 import type { Checkpoint } from '../checkpoint/checkpoint.ts';
@@ -15,8 +16,7 @@ export interface AlertsSource {
   /** The full name of `rollups`. */
   readonly topic: string;
   readonly signal: AbortSignal;
-  /** The memory beyond which the alerts of a rule are left out. */
-  readonly maxRuleBytes: number;
+  readonly engine: MergeRules;
   readonly unreadable: (problem: string) => void;
 }
 
@@ -43,7 +43,7 @@ export function newestOf(
 
 /** Reads the snapshots that a partition's checkpoint lists, of the groups whose `file;name` is wanted. */
 export async function readSnapshots(
-  { log, topic, signal, unreadable, maxRuleBytes }: AlertsSource,
+  { log, topic, signal, unreadable, engine }: AlertsSource,
   partition: number,
   { snapshotsMs, wentBack }: Checkpoint,
   isWanted: (name: string, timeMs: number) => boolean,
@@ -52,7 +52,7 @@ export async function readSnapshots(
   if (listing.size === 0) return [];
   const from = await log.offsetAt(topic, partition, Math.min(...listing.values()) - CLOCK_SKEW_MS);
   const { end } = await log.bounds(topic, partition);
-  const snapshots = new SnapshotDecoder(unreadable, maxRuleBytes);
+  const snapshots = new SnapshotDecoder(unreadable, engine.readLimit);
   const found = new Map([...listing.keys()].map((name): [string, Snapshot[]] => [name, []]));
   for await (const { records } of log.read({ topic, partition, from, until: end, signal })) {
     for (const record of records.filter((each) => isSnapshot(each) && !isTakenBack(each, wentBack))) {

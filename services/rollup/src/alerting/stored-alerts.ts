@@ -14,7 +14,6 @@ import { type AlertsSource, newestOf, readSnapshots } from './read-alerts.ts';
 interface StoredAlertsOptions extends AlertsSource {
   /** The merge partition's own partition of `rollups`. */
   readonly partition: number;
-  readonly engine: MergeRules;
 }
 
 /** Keeps the alerts of a merge partition's groups equal to their last snapshots (see "Alerting rules" in SPEC.md). */

@@ -31,7 +31,6 @@ export class MergePartition {
       alerts: new StoredAlerts({
         log,
         engine,
-        maxRuleBytes: options.memory.maxRuleBytes,
         topic: settings.topics.rollups,
         partition,
         signal,
