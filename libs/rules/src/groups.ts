@@ -19,8 +19,7 @@ export {
   sharedNames,
 } from './plan/planned-group.ts';
 export { isAlerting, isFor, isRecordedAs, type RecordedAs, ruleNameOf } from './plan/rule.ts';
-export { type ClusterLabels, type Leaf, longReachOf, type Origins, reachOf } from './plan/program.ts';
+export { type ClusterLabels, type Leaf, longReachOf, reachOf } from './plan/program.ts';
 export { alertsOnAbsence } from './plan/concerns.ts';
-export { sourceLeavesOf } from './plan/duplicates.ts';
 export { CLUSTER, clusterLabelOf } from './plan/per-cluster.ts';
 export { LOOKBACK_MS } from './plan/series-program.ts';

@@ -1,9 +1,7 @@
-export { type Alert, alertBy, keyOf, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
+export { type Alert, alertBy, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
 export { alertingRuleOf } from './alerting-rule.ts';
-export { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';
 export { GroupAlerts, NOTHING_EXTERNAL } from './group-alerts.ts';
-export { continues, type Fate, type Fates, type Heir, Heirs, isIn, type PlacedAlert } from './heirs.ts';
-export { type Inheritance, inheritanceOf, OFFERED, orphansIn } from './inherit-alerts.ts';
+export { continues, Heirs, isIn, type PlacedAlert } from './heirs.ts';
 export { laneOfSnapshot, splitSnapshot } from './lane-snapshots.ts';
 export { MISSING_CLUSTERS } from './missing-clusters.ts';
 export { RESOLVED_RETENTION_MS } from './next-alerts.ts';

@@ -9,12 +9,19 @@ import { indexOfFailures } from './views.ts';
 
 type Share = Map<string, Map<number, readonly GroupPartial[]>>;
 
-/** Returns each merge partition's partials, by tenant and leaf. */
+interface Distribution {
+  /** Each merge partition's partials, by tenant and leaf. */
+  readonly shares: readonly Share[];
+  /** Where rules fail for lack of memory. The empty cluster stands for all of its tenant. */
+  readonly failing: readonly { readonly tenant: string; readonly cluster: string }[];
+}
+
+/** Divides a source's partials among the merge partitions. */
 export function distribute(
   group: PlannedGroup,
   tenants: ReadonlyMap<string, PartialsByLeaf>,
   partitions: number,
-): readonly Share[] {
+): Distribution {
   const shares = Array.from({ length: partitions }, (): Share => new Map());
   const primary = primaryPartitionOf(group, partitions);
   const leaves = sourceLeavesOf(group);
@@ -32,14 +39,10 @@ export function distribute(
       }
     }
   }
-  return shares;
+  return { shares, failing: failingIn(group, tenants) };
 }
 
-/** Returns where rules fail for lack of memory. The empty cluster stands for all of its tenant. */
-export function failingIn(
-  group: PlannedGroup,
-  tenants: ReadonlyMap<string, PartialsByLeaf>,
-): readonly { readonly tenant: string; readonly cluster: string }[] {
+function failingIn(group: PlannedGroup, tenants: ReadonlyMap<string, PartialsByLeaf>): Distribution['failing'] {
   return [...tenants].flatMap(([tenant, partials]) =>
     Array.from(clustersIn(partials.get(indexOfFailures(group)) ?? []), (cluster) => ({ tenant, cluster })),
   );

@@ -20,14 +20,14 @@ import type { SourceStage } from './source-stage.ts';
 import { indexOf, indexOfFailures, type View } from './views.ts';
 
 /** A tick of a group, in some of its lanes. */
-interface GroupStep {
+export interface GroupStep {
   readonly group: PlannedGroup;
   readonly timeMs: number;
   readonly includes: (lane: Lane) => boolean;
 }
 
 /** What a source has of one tenant. */
-interface TenantInput {
+export interface TenantInput {
   readonly tenant: Lane;
   readonly stage: SourceStage;
   readonly failures: RuleFailures;

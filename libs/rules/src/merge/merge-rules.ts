@@ -1,25 +1,31 @@
 import { entryOf } from '@tandem/runtime/maps';
 
-import { GroupAlerts } from '../alerts/group-alerts.ts';
-import type { Fates } from '../alerts/heirs.ts';
+import { GroupAlerts, NOTHING_EXTERNAL } from '../alerts/group-alerts.ts';
+import { Handovers } from '../alerts/handovers.ts';
+import { Heirs } from '../alerts/heirs.ts';
 import { bytesOfLeaves, MergeMemory, type WaitingPartials } from '../budget/merge-memory.ts';
 import type { ReadLimit } from '../budget/read-back.ts';
 import type { RulesMemory } from '../budget/rules-memory.ts';
 import { RecordedHistory } from '../evaluate/recorded-history.ts';
+import { TenantWindows } from '../evaluate/tenant-windows.ts';
 import type { PlannedGroup } from '../plan/planned-group.ts';
-import type { ClusterLabels } from '../plan/program.ts';
+import type { ClusterLabels, Leaf } from '../plan/program.ts';
+import type { RuleWindows } from '../source/rule-windows.ts';
 import type { External } from '../templates/data.ts';
 import { GroupMerger } from './group-merger.ts';
+import { PastSubqueries } from './past-subqueries.ts';
 
-export type { RecordedHistory, WaitingPartials };
+export type { GroupAlerts, RecordedHistory, WaitingPartials };
+export type { LastSnapshots } from '../alerts/handovers.ts';
+export type { Fill } from '../evaluate/withheld.ts';
 export type { GroupMerger, LaneOutcome, LaneTick } from './group-merger.ts';
 
 /** The rules of one merge partition. All state that grows with their input is made here, under the memory budget. */
 export class MergeRules {
   readonly #memory: RulesMemory | undefined;
   readonly #own = new MergeMemory();
-  #external: External | undefined;
-  #fates: Fates | undefined;
+  #external = NOTHING_EXTERNAL;
+  #handovers = new Handovers(new Heirs([]), NOTHING_EXTERNAL);
   #history: RecordedHistory | undefined;
 
   /** @param memory without it, memory has no limit */
@@ -33,6 +39,10 @@ export class MergeRules {
     return this.#own.alerts;
   }
 
+  get handovers(): Handovers {
+    return this.#handovers;
+  }
+
   /** The limit under which stored alerts must be read. */
   get readLimit(): ReadLimit {
     const alerts = new GroupAlerts(this.#external);
@@ -40,9 +50,9 @@ export class MergeRules {
   }
 
   /** Forgets all groups and alerts, which are about to be restored under a configuration. */
-  reset(external: External | undefined, fates?: Fates): void {
+  reset(external: External = NOTHING_EXTERNAL, heirs = new Heirs([])): void {
     this.#external = external;
-    this.#fates = fates;
+    this.#handovers = new Handovers(heirs, external);
     this.#own.alerts.clear();
     this.#own.retain([]);
     this.#history = undefined;
@@ -50,7 +60,11 @@ export class MergeRules {
 
   /** Returns the alerts that all versions of a group share. */
   alertsOf(name: string): GroupAlerts {
-    return entryOf(this.#own.alerts, name, () => new GroupAlerts(this.#external, this.#fates, this.#memory?.alerts));
+    return entryOf(
+      this.#own.alerts,
+      name,
+      () => new GroupAlerts(this.#external, this.#handovers, this.#memory?.alerts),
+    );
   }
 
   /**
@@ -84,6 +98,18 @@ export class MergeRules {
     this.#history = new RecordedHistory(groups, labels);
     this.#memory?.watch(this.#history, signal);
     return this.#history;
+  }
+
+  /** Returns windows for the past of new rules. They get only what the budget has left, and throw beyond that. */
+  pastWindows(leaves: readonly Leaf[]): RuleWindows {
+    const windows = new TenantWindows(leaves);
+    this.#memory?.confine(windows);
+    return windows;
+  }
+
+  /** Returns the same for subqueries, whose steps it also computes. */
+  pastSubqueries(groups: readonly PlannedGroup[]): PastSubqueries {
+    return new PastSubqueries(groups, this.#memory);
   }
 
   close(): void {

@@ -2,7 +2,7 @@
 import type { RecordReader } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import { groupNameOf } from '@tandem/rules/groups';
-import type { MergeRules } from '@tandem/rules/merge';
+import type { LastSnapshots, MergeRules } from '@tandem/rules/merge';
 import { isSnapshot, type Snapshot, SnapshotDecoder } from '@tandem/rules/snapshots';
 
 import type { Checkpoint } from '../checkpoint/checkpoint.ts';
@@ -18,13 +18,6 @@ export interface AlertsSource {
   readonly signal: AbortSignal;
   readonly engine: MergeRules;
   readonly unreadable: (problem: string) => void;
-}
-
-/** What `GroupAlerts` is restored from. */
-export interface LastSnapshots {
-  readonly name: string;
-  readonly timeMs: number;
-  readonly snapshots: readonly Snapshot[];
 }
 
 /**

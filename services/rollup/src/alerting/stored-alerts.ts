@@ -1,14 +1,14 @@
 import type { OutgoingRecord } from '@tandem/log';
-import type { External, GroupAlerts, Heirs } from '@tandem/rules/alerts';
+import type { External, Heirs } from '@tandem/rules/alerts';
 import { groupNameOf, hasAlertingRules, type PlannedGroup } from '@tandem/rules/groups';
-import type { MergeRules } from '@tandem/rules/merge';
+import type { GroupAlerts, MergeRules } from '@tandem/rules/merge';
 import { encodeSnapshot, type Snapshot } from '@tandem/rules/snapshots';
 
 import type { Checkpoint } from '../checkpoint/checkpoint.ts';
 import { NO_CHECKPOINT } from '../checkpoint/format.ts';
 import { readCheckpoints } from '../checkpoint/read.ts';
 import { encodeRecorded } from '../records/rollups.ts';
-import { AlertMoves } from './alert-moves.ts';
+import { lookForHeirs, readOtherGroups } from './alert-moves.ts';
 import { type AlertsSource, newestOf, readSnapshots } from './read-alerts.ts';
 
 interface StoredAlertsOptions extends AlertsSource {
@@ -20,7 +20,6 @@ interface StoredAlertsOptions extends AlertsSource {
 export class StoredAlerts {
   readonly #options: StoredAlertsOptions;
   readonly #engine: MergeRules;
-  #moves: AlertMoves | undefined;
 
   constructor(options: StoredAlertsOptions) {
     this.#options = options;
@@ -43,8 +42,7 @@ export class StoredAlerts {
     { external, heirs }: { readonly external: External; readonly heirs: Heirs },
     checkpoints: readonly Checkpoint[],
   ): Promise<void> {
-    this.#moves = new AlertMoves(this.#options, heirs, external);
-    this.#engine.reset(external, this.#moves);
+    this.#engine.reset(external, heirs);
     const isNewest = (name: string, timeMs: number): boolean => newestOf(checkpoints, name).timeMs <= timeMs;
     await this.#load(checkpoints, this.#options.partition, isNewest);
   }
@@ -67,15 +65,16 @@ export class StoredAlerts {
    * must be committed. Returns the records that keep them.
    */
   async inherit(planned: PlannedGroup, timeMs: number): Promise<readonly OutgoingRecord[]> {
-    if (this.#moves === undefined || !hasAlertingRules(planned)) return [];
+    if (!hasAlertingRules(planned)) return [];
     const alerts = this.of(planned);
-    const inheritance = await this.#moves.inheritanceFor(planned, alerts.ofTenants);
+    const others = readOtherGroups(this.#options, planned);
+    const inheritance = await this.#engine.handovers.inheritanceFor(planned, alerts.ofTenants, others);
     return alerts.inherit(planned, inheritance, timeMs).flatMap((summary) => this.encode(planned, summary));
   }
 
   /** Returns whether a group has begun that alerts were waiting for, so that {@link retire} may get further. */
-  async lookForHeirs(): Promise<boolean> {
-    return (await this.#moves?.look()) ?? false;
+  lookForHeirs(): Promise<boolean> {
+    return lookForHeirs(this.#options);
   }
 
   encode({ id }: PlannedGroup, snapshot: Snapshot): readonly OutgoingRecord[] {

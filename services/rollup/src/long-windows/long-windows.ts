@@ -1,5 +1,5 @@
 import type { OutgoingRecord } from '@tandem/log';
-import type { TenantWindows } from '@tandem/rules/evaluate';
+import type { RuleWindows } from '@tandem/rules/source';
 import { type Leaf, longReachOf, type PlannedGroup } from '@tandem/rules/groups';
 import {
   sampleSpansOf,
@@ -65,7 +65,7 @@ export class LongWindows {
   }
 
   /** Makes the windows ready for an evaluation. Everything that it writes is committed when it resolves. */
-  async prepare(windows: TenantWindows, { leaves, timeMs, oldestMs }: Upcoming): Promise<void> {
+  async prepare(windows: RuleWindows, { leaves, timeMs, oldestMs }: Upcoming): Promise<void> {
     const { index } = this.#options;
     // Without long windows the topics need not exist. If they do, parts of earlier rules still expire.
     if (windows.longReachMs === 0 && !index.isLoaded) return;
@@ -95,7 +95,7 @@ export class LongWindows {
     return this.#store.deleteAfter(sealedUntil(timeMs));
   }
 
-  async #seal(windows: TenantWindows, toMs: number, oldestMs: number): Promise<void> {
+  async #seal(windows: RuleWindows, toMs: number, oldestMs: number): Promise<void> {
     const { longReachMs } = windows;
     await this.#options.index.refresh(this.#options.signal);
     if (longReachMs > 0) {

@@ -1,7 +1,7 @@
 import type { Label } from '@tandem/prometheus/series';
 import { type Element, seriesKey } from '@tandem/promql';
 import type { ProvisionalTick } from '@tandem/promql/window';
-import type { GroupAlerts, Snapshot } from '@tandem/rules/alerts';
+import type { Snapshot } from '@tandem/rules/snapshots';
 import { groupNameOf, hasLanePerCluster, isEvaluation, type PlannedGroup } from '@tandem/rules/groups';
 import {
   joinPositions,
@@ -14,7 +14,7 @@ import {
   slowestOf,
   timeOf,
 } from '@tandem/rules/lanes';
-import type { GroupMerger, LaneOutcome, LaneTick, MergeRules, RecordedHistory } from '@tandem/rules/merge';
+import type { GroupAlerts, GroupMerger, LaneOutcome, LaneTick, MergeRules, RecordedHistory } from '@tandem/rules/merge';
 import { entryOf } from '@tandem/runtime/maps';
 
 import type { Outset } from '../pending/first-steps.ts';

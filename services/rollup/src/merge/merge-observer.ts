@@ -1,4 +1,4 @@
-import type { TickOutcome } from '@tandem/rules/evaluate';
+import type { LaneOutcome } from '@tandem/rules/merge';
 import { type PlannedGroup, ruleNameOf } from '@tandem/rules/groups';
 
 import type { Recorded } from '../records/rollups.ts';
@@ -24,7 +24,7 @@ export interface MergeObserver {
 export function reportFailures(
   observer: MergeObserver,
   planned: PlannedGroup,
-  { outcomes, steps }: TickOutcome,
+  { outcomes, steps }: LaneOutcome,
   timeMs: number,
 ): void {
   for (const { of, outcome } of [

@@ -1,4 +1,4 @@
-import type { TenantWindows } from '@tandem/rules/evaluate';
+import type { RuleWindows } from '@tandem/rules/source';
 import { groupNameOf, type PlannedGroup } from '@tandem/rules/groups';
 import { MergeRules } from '@tandem/rules/merge';
 
@@ -41,7 +41,7 @@ export class MergePartition {
   }
 
   /** The windows of the recorded series that rules read, if this partition keeps them. */
-  get history(): TenantWindows | undefined {
+  get history(): RuleWindows | undefined {
     return this.#run?.history.current?.windows;
   }
 

@@ -1,6 +1,6 @@
 import { type LogRecord, readToBarrier } from '@tandem/log';
 import { HEADER, isBody, isProvisional, isSubquerySteps, readHeader } from '@tandem/records';
-import { UNSELECTED } from '@tandem/rules/evaluate';
+import { UNSELECTED } from '@tandem/rules/source';
 import { type ClusterLabels, dueRules, LOOKBACK_MS, nextTick, type PlannedGroup } from '@tandem/rules/groups';
 import { type Lane, laneOf, type Position, recordedTimeOf, slowestOf } from '@tandem/rules/lanes';
 import type { MergeRules, RecordedHistory } from '@tandem/rules/merge';

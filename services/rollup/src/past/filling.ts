@@ -1,5 +1,5 @@
 // Which recording rules depend on a window whose past is being read from the log (see "New rules" in SPEC.md).
-import type { Fill } from '@tandem/rules/evaluate';
+import type { Fill } from '@tandem/rules/merge';
 import { isAlerting, type PlannedGroup, type PlannedRule } from '@tandem/rules/groups';
 import { UNSEALED_MS } from '@tandem/rules/parts';
 import { isLong, type RuleReads, type Window } from '@tandem/rules/reads';

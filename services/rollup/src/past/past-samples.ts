@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { firstRecordFrom, type LogRecord, type RecordHeaders } from '@tandem/log';
 import type { TimeRange } from '@tandem/promql/window';
 import { decodeDedupedHeaders, HEADER, isBody, isSubquerySteps, isWatermark } from '@tandem/records';
-import type { TenantWindows } from '@tandem/rules/evaluate';
+import type { RuleWindows } from '@tandem/rules/source';
 import { LOOKBACK_MS } from '@tandem/rules/groups';
 
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
@@ -91,7 +91,7 @@ export class PastSamples {
   }
 
   /** Adds the samples of a range to windows, from one partition or from all. */
-  async load(range: TimeRange, windows: TenantWindows, only?: number): Promise<void> {
+  async load(range: TimeRange, windows: RuleWindows, only?: number): Promise<void> {
     for (const [partition, offsets] of this.#offsets.entries()) {
       const known = [...piecesOf(range)].flatMap(({ number }) => offsets.get(number) ?? []);
       if (known.length === 0 || (only ?? partition) !== partition) continue;
@@ -102,7 +102,7 @@ export class PastSamples {
   }
 
   /** Adds a record's samples in a time range. It skips an unreadable record, which rollup has already counted. */
-  add(record: Pick<LogRecord, 'headers' | 'value'>, { fromMs, toMs }: TimeRange, windows: TenantWindows): void {
+  add(record: Pick<LogRecord, 'headers' | 'value'>, { fromMs, toMs }: TimeRange, windows: RuleWindows): void {
     readBody(
       record,
       this.#access.settings.maxDecodedBytes,

@@ -2,12 +2,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { LogRecord } from '@tandem/log';
-import type { Element } from '@tandem/promql';
 import type { TimeRange } from '@tandem/promql/window';
 import { SUBQUERY_KIND } from '@tandem/records';
-import type { RulesMemory } from '@tandem/rules/budget';
-import { evaluateRules, RecordedHistory, TenantWindows } from '@tandem/rules/evaluate';
-import { isFor, nextTick, type PlannedGroup, reachOf } from '@tandem/rules/groups';
+import { nextTick, type PlannedGroup, reachOf } from '@tandem/rules/groups';
+import type { MergeRules } from '@tandem/rules/merge';
 import type { RuleReads } from '@tandem/rules/reads';
 
 import { encodeRecorded } from '../records/rollups.ts';
@@ -29,12 +27,12 @@ export class PastSteps {
   readonly #groups: readonly PlannedGroup[];
   /** How much earlier inner subqueries must begin. */
   readonly #nestedMs: number;
-  readonly #memory: RulesMemory;
+  readonly #engine: MergeRules;
   readonly #raw: PastSamples;
   readonly #recorded: PastSamples;
 
   constructor(
-    access: LogAccess & { readonly memory: RulesMemory },
+    access: LogAccess & { readonly engine: MergeRules },
     groups: readonly PlannedGroup[],
     wanted: WantedSteps,
   ) {
@@ -60,7 +58,7 @@ export class PastSteps {
       byKey.set(reads.key, { ...planned, id: reads.key, group, rules: [subquery], leaves, historyLeaves, stepsMs: [] });
     }
     this.#wanted = wanted;
-    this.#memory = access.memory;
+    this.#engine = access.engine;
     this.#groups = [...byKey.values()];
     this.#nestedMs = Math.max(0, ...depths.values());
     this.#raw = new PastSamples(access, 'source');
@@ -83,46 +81,28 @@ export class PastSteps {
   /** Computes the steps in a range. Those of each subquery come oldest first. */
   async compute(range: TimeRange, onStep: (record: StepRecord) => void): Promise<void> {
     if (!this.has(range)) return;
-    const stream = new TenantWindows(this.#groups.flatMap(({ leaves }) => leaves));
-    const history = new RecordedHistory(this.#groups);
-    for (const windows of [stream, history.windows]) this.#memory.confine(windows);
+    const subqueries = this.#engine.pastSubqueries(this.#groups);
+    const { stream, history } = subqueries;
     for (const piece of piecesOf(this.#inputOf(range))) {
       await this.#raw.load(piece, stream);
-      await this.#recorded.load(piece, history.windows);
+      await this.#recorded.load(piece, history);
       for (const planned of this.#groups) {
         const firstMs = nextTick(planned, Math.max(piece.fromMs, range.fromMs - this.#nestedMs));
         for (let timeMs = firstMs; timeMs <= piece.toMs; timeMs = nextTick(planned, timeMs)) {
           const isWanted = timeMs > range.fromMs && timeMs <= (this.#wanted.get(planned.id) ?? -Infinity);
-          for (const [tenant, elements] of evaluate(planned, timeMs, stream, history)) {
+          for (const [tenant, elements] of subqueries.evaluate(planned, timeMs)) {
             const records = isWanted ? encodeRecorded({ tenant, timeMs, elements, ended: [] }, ADDRESS) : [];
             for (const { value, headers = {} } of records) onStep({ value, headers });
           }
           await nextTurn();
         }
       }
-      for (const windows of [stream, history.windows]) windows.sweep(() => piece.toMs);
+      for (const windows of [stream, history]) windows.sweep(() => piece.toMs);
     }
   }
 
   #inputOf({ fromMs, toMs }: TimeRange): TimeRange {
     const leaves = this.#groups.flatMap(({ leaves: own, historyLeaves }) => [...own, ...historyLeaves]);
     return { fromMs: fromMs - this.#nestedMs - reachOf(leaves), toMs };
-  }
-}
-
-function* evaluate(
-  planned: PlannedGroup,
-  timeMs: number,
-  stream: TenantWindows,
-  history: RecordedHistory,
-): Generator<readonly [tenant: string, elements: readonly Element[]], void, void> {
-  for (const [tenant, stage] of stream.stages) {
-    if (!stage.hasBegun(timeMs) || !isFor(planned.group, tenant)) continue;
-    const partials = new Map(
-      planned.leaves.map((leaf, index) => [index, stage.evaluateWithinBudget(timeMs, leaf, () => timeMs)]),
-    );
-    const context = { tenant, timeMs, isPrimary: true, history: history.of(tenant) };
-    const [outcome] = evaluateRules(planned, partials, context).outcomes;
-    if (outcome?.ok === true) yield [tenant, outcome.elements];
   }
 }

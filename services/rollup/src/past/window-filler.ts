@@ -1,8 +1,7 @@
 import type { OutgoingRecord, RecordAppender } from '@tandem/log';
 import type { TimeRange } from '@tandem/promql/window';
 import type { WindowCoverage } from '@tandem/records';
-import type { RulesMemory } from '@tandem/rules/budget';
-import { TenantWindows } from '@tandem/rules/evaluate';
+import type { MergeRules } from '@tandem/rules/merge';
 import { LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
 import { sealedUntil, spanAt, spansOf } from '@tandem/rules/parts';
 import { shortKeyOf, type Window } from '@tandem/rules/reads';
@@ -24,7 +23,7 @@ export type StoreFill = (tenant: string, windows: readonly Window[], signal: Abo
 export interface FillerOptions extends LogAccess {
   readonly log: LogAccess['log'] & RecordAppender;
   readonly parts: SharedParts;
-  readonly memory: RulesMemory;
+  readonly engine: MergeRules;
   readonly groups: readonly PlannedGroup[];
   readonly beginnings: Beginnings;
   /** Resolves to nothing while no store is set. */
@@ -167,8 +166,7 @@ export class WindowFiller {
     for (const span of spansOf(range, 0).filter((each) => samples.has(each) || steps.has(each))) {
       for (const [partition, store] of stores.entries()) {
         if (store.has(span)) continue;
-        const memory = new TenantWindows(windows.map(({ leaf }) => leaf));
-        this.#options.memory.confine(memory);
+        const memory = this.#options.engine.pastWindows(windows.map(({ leaf }) => leaf));
         await steps.compute(span, (record) => samples.add(record, span, memory));
         if (stage === 'source') await samples.load(span, memory, partition);
         // A recorded series may have moved between partitions, and its samples must be added oldest first.

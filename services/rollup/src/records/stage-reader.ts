@@ -1,7 +1,7 @@
 import { fromMessage } from '@tandem/prometheus/histogram';
 import { sortedLabels } from '@tandem/promql';
 import type { SampleReader } from '@tandem/remote-write';
-import type { SourceStage } from '@tandem/rules/evaluate';
+import type { TenantSeries } from '@tandem/rules/source';
 
 interface StageReaderOptions {
   /** The HA cluster that sent the record, or the empty string. */
@@ -15,7 +15,7 @@ interface StageReaderOptions {
 
 /** Returns a reader that adds the samples of a body to a tenant's windows. */
 export function readerInto(
-  stage: SourceStage,
+  stage: TenantSeries,
   { cluster, sender, onSample, unreadable }: StageReaderOptions,
 ): SampleReader {
   const report = onSample ?? (() => undefined);

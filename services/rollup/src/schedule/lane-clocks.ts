@@ -1,5 +1,5 @@
 // When a lane's evaluations run, and which clusters they lack (SPEC.md, "Time").
-import type { TenantWindows } from '@tandem/rules/evaluate';
+import type { RuleWindows } from '@tandem/rules/source';
 import { hasAlertingRules, hasLanePerCluster, type PlannedGroup } from '@tandem/rules/groups';
 import { clusterOf, isRecordingLane, type Lane, tenantOf } from '@tandem/rules/lanes';
 
@@ -35,7 +35,7 @@ export interface Horizon {
 
 interface Present {
   readonly senders: Senders;
-  readonly windows: TenantWindows;
+  readonly windows: RuleWindows;
   readonly waiting: Waiting;
   readonly watermarkMs: number;
   readonly horizon: Horizon | undefined;

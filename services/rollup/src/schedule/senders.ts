@@ -1,5 +1,5 @@
 import { QUEUES_APART_MS } from '@tandem/prometheus/series';
-import type { SourceStage } from '@tandem/rules/evaluate';
+import type { TenantSeries } from '@tandem/rules/source';
 import type { PlannedGroup } from '@tandem/rules/groups';
 
 import { type Delivery, hasSamples, USUAL_DELAY_MS } from './delivery.ts';
@@ -20,7 +20,7 @@ const LONGEST_LAG_MS = 600_000;
 export class Senders {
   readonly #byKey = new Map<string, SenderClock>();
   readonly #byTenant = new Map<string, readonly SenderClock[]>();
-  readonly #paces = new WeakMap<SourceStage, SeriesPace>();
+  readonly #paces = new WeakMap<TenantSeries, SeriesPace>();
   /** Everything that had arrived by this time has been read, Unix ms. */
   horizonMs = -Infinity;
   /** The end of the last outage. Silence before it was not the senders' own. */
@@ -113,7 +113,7 @@ export class Senders {
     if (nextRequests.size > 0) this.#surveyedMs = undefined;
   }
 
-  paceOf(stage: SourceStage): SeriesPace {
+  paceOf(stage: TenantSeries): SeriesPace {
     const known = this.#paces.get(stage);
     if (known !== undefined) return known;
     const pace = new SeriesPace();
@@ -192,7 +192,7 @@ export class Senders {
   }
 
   /** Brings every sender's own watermark, and the time of its next selected samples, up to date. */
-  survey(stages: Iterable<SourceStage>, watermarkMs: number, delayMs: number): void {
+  survey(stages: Iterable<TenantSeries>, watermarkMs: number, delayMs: number): void {
     if (this.#surveyedMs === watermarkMs) return;
     this.#surveyedMs = watermarkMs;
     for (const sender of this.#byKey.values()) {

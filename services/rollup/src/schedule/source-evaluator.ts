@@ -1,15 +1,13 @@
 import type { GroupPartial, PartialsByLeaf } from '@tandem/promql/aggregate';
-import { dueLeaves, partialsOf, RuleFailures, type SourceStage, TenantWindows } from '@tandem/rules/evaluate';
+import type { RulesMemory } from '@tandem/rules/budget';
 import {
   hasAlertingRules,
   hasLanePerCluster,
-  isFor,
   lastTick,
   type Leaf,
   longReachOf,
   nextTick,
   type PlannedGroup,
-  sourceLeavesOf,
 } from '@tandem/rules/groups';
 import {
   ALL_SENDERS,
@@ -17,12 +15,12 @@ import {
   laneOf,
   leadingLaneOf,
   type MissingClusters,
-  passIn,
   type Position,
   recordedTimeOf,
   slowestOf,
   withoutLevelLanes,
 } from '@tandem/rules/lanes';
+import { type RuleWindows, SourceWindows, type TenantSeries } from '@tandem/rules/source';
 
 import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
 import { LateTotals } from './late-totals.ts';
@@ -64,22 +62,27 @@ const BY_WATERMARK: Waiting = {
 
 /** Runs the source stage for all lanes of one partition. */
 export class SourceEvaluator {
-  readonly windows: TenantWindows;
+  readonly windows: RuleWindows;
   readonly senders = new Senders();
-  failures: RuleFailures;
   lateTotals = new LateTotals();
   /** The clusters whose windows are kept for a time before the watermark, with that time. */
   keptFromMs: ReadonlyMap<Lane, number> = new Map();
+  readonly #engine: SourceWindows;
   readonly #waiting: () => Waiting;
   #groups: readonly PlannedGroup[];
   #schedule: Schedule;
   /** Windows are complete for evaluations at or after this time, Unix ms. */
   #retainedFromMs = -Infinity;
 
-  constructor(groups: readonly PlannedGroup[], progress: SourceProgress, waiting = (): Waiting => BY_WATERMARK) {
-    this.windows = new TenantWindows(groups.flatMap(sourceLeavesOf));
+  constructor(
+    groups: readonly PlannedGroup[],
+    progress: SourceProgress,
+    waiting = (): Waiting => BY_WATERMARK,
+    budget?: { readonly memory: RulesMemory; readonly signal: AbortSignal },
+  ) {
+    this.#engine = new SourceWindows(groups, budget);
+    this.windows = this.#engine.windows;
     this.#groups = groups;
-    this.failures = new RuleFailures(groups, 'source');
     this.#schedule = new Schedule(groups, progress);
     this.#waiting = waiting;
   }
@@ -96,19 +99,17 @@ export class SourceEvaluator {
    */
   change(groups: readonly PlannedGroup[]): boolean {
     const schedule = new Schedule(groups, this.#schedule.progress);
-    const leaves = groups.flatMap(sourceLeavesOf);
-    if (!leaves.every((leaf) => this.windows.has(leaf)) || schedule.oldestMs(atOf) < this.#retainedFromMs) return false;
+    if (schedule.oldestMs(atOf) < this.#retainedFromMs || !this.#engine.change(groups)) return false;
     this.#groups = groups;
-    this.failures = new RuleFailures(groups, 'source');
     this.#schedule = schedule;
-    this.windows.retain(leaves);
     this.lateTotals.retain(groups);
     return true;
   }
 
-  /** Takes over the schedule of an evaluator that has consumed the same samples. */
+  /** Takes over the schedule of an evaluator that has consumed the same samples, and ends that one. */
   takeOver(previous: SourceEvaluator): void {
     this.#schedule = new Schedule(this.#groups, previous.#schedule.progress);
+    previous.#engine.close();
     this.keptFromMs = previous.keptFromMs;
     this.senders.inherit(previous.senders);
     this.lateTotals = previous.lateTotals;
@@ -116,7 +117,7 @@ export class SourceEvaluator {
   }
 
   /** Returns the last evaluation of each group for which a sample is late, because that one should have covered it. */
-  missedBy(tenant: string, stage: SourceStage, series: number, timeMs: number): readonly EmittedEvaluation[] {
+  missedBy(tenant: string, stage: TenantSeries, series: number, timeMs: number): readonly EmittedEvaluation[] {
     if (timeMs > this.#schedule.newestMs) return NONE;
     const emitted = this.#schedule.emittedSince(timeMs, tenant, stage.clusterOf(series));
     if (emitted.length === 0) return NONE;
@@ -169,9 +170,9 @@ export class SourceEvaluator {
     );
     const lastFirst = new Map(steps.flatMap((step) => (step.isContinuation ? [] : [[step.group, step] as const])));
     for (const step of steps) {
-      const leaves = dueLeaves(step.group, step.timeMs);
+      const leaves = this.#engine.leavesOf(step);
       const senders = [...new Set(step.lanes.map(leadingLaneOf))].flatMap((lane) => clocks.sendersOf(lane));
-      const run = (): SourceEvaluation => this.#evaluate(step, leaves, senders);
+      const run = (): SourceEvaluation => this.#evaluate(step, senders);
       const waits = step === lastFirst.get(step.group) ? waitsOf(step, clocks) : [];
       yield { ...step, leaves, senders, waits, oldestMs: Math.min(step.timeMs, longMs), run };
     }
@@ -203,7 +204,7 @@ export class SourceEvaluator {
     this.keptFromMs = keptFromMs;
   }
 
-  #evaluate(step: TickStep, leaves: readonly Leaf[], senders: readonly SenderClock[]): SourceEvaluation {
+  #evaluate(step: TickStep, senders: readonly SenderClock[]): SourceEvaluation {
     const { group, timeMs, linked, includes } = step;
     const isPerTenant = !hasLanePerCluster(group);
     const lastSeen = new Map<string, Map<string, LastSeen>>();
@@ -230,19 +231,7 @@ export class SourceEvaluator {
       if (this.senders.byTenant.get(tenant)?.every(isMissing) === true)
         missing.set(laneOf(tenant, ALL_SENDERS), Math.max(...Array.from(own.values(), ({ ms }) => ms)));
     }
-    const tenants = new Map<string, Map<number, readonly GroupPartial[]>>();
-    for (const [tenant, stage] of this.windows.stages) {
-      if (!isFor(group.group, tenant) || (isPerTenant && passIn(tenant, includes) === undefined)) continue;
-      const input = {
-        tenant,
-        stage,
-        failures: this.failures,
-        lastSeen: lastSeen.get(tenant) ?? new Map<string, LastSeen>(),
-      };
-      const partials = partialsOf(step, leaves, input);
-      const isActive = isPerTenant && stage.hasBegun(timeMs) && stage.isActive(timeMs);
-      if (partials.size > 0 || isActive) tenants.set(tenant, partials);
-    }
+    const tenants = this.#engine.evaluate(step, lastSeen);
     for (const [tenant, leaf, late] of this.lateTotals.take(step)) {
       const byLeaf = tenants.get(tenant) ?? new Map<number, readonly GroupPartial[]>();
       tenants.set(tenant, byLeaf.set(leaf, [...(byLeaf.get(leaf) ?? []), ...late]));

@@ -1,5 +1,5 @@
 import type { OutgoingRecord } from '@tandem/log';
-import { distribute, failingIn } from '@tandem/rules/evaluate';
+import { distribute } from '@tandem/rules/source';
 import { primaryPartitionOf } from '@tandem/rules/groups';
 import { type Position, slowestOf } from '@tandem/rules/lanes';
 
@@ -55,12 +55,13 @@ export class PartialsOutbox {
     const { topic, partitions, ...step } = destination;
     const { position, since, isContinuation = false } = step;
     const isBetween = isContinuation && since === undefined && position !== undefined && slowestOf(position) < timeMs;
-    const lost = [...(step.lost ?? []), ...shortagesAsLosses(failingIn(group, evaluation.tenants), timeMs)];
+    const { shares, failing } = distribute(group, evaluation.tenants, partitions);
+    const lost = [...(step.lost ?? []), ...shortagesAsLosses(failing, timeMs)];
     const encode = (tenants: SourceEvaluation['tenants'], partition: number): Iterable<OutgoingRecord> =>
       encodePartials(group.id, { timeMs, tenants, missing, ...step, lost }, topic, partition);
     // Most merge partitions only learn where the source stands, and that record is the same for all of them.
     let withoutPartials: readonly OutgoingRecord[] | undefined;
-    for (const [partition, tenants] of distribute(group, evaluation.tenants, partitions).entries()) {
+    for (const [partition, tenants] of shares.entries()) {
       const isEmpty = tenants.size === 0 && (step.lost?.length ?? 0) === 0;
       if (isBetween && isEmpty && partition !== primaryPartitionOf(group, partitions)) continue;
       if (this.#bytes >= MAX_BYTES) await commit();

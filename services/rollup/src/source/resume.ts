@@ -61,8 +61,7 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   const replaced = progressOfReplaced(groups, recorded, added.continued);
   const addedMs = new Map(Array.from(added.addedMs, ([name, timeMs]) => [name, Math.min(timeMs, untilMs)]));
   const progress = { watermarkMs, recorded, replaced, beginsAfterMs, addedMs };
-  const evaluator = new SourceEvaluator(groups, progress, options.waiting);
-  options.memory.watch(evaluator, signal);
+  const evaluator = new SourceEvaluator(groups, progress, options.waiting, { memory: options.memory, signal });
   const fromMs = Math.min(watermarkMs ?? Math.min(untilMs, ...timesOf(recorded)), ...timesOf(replaced));
   // The commit says nothing about a new version's lanes, nor after a change of the layout.
   const isKeptKnown = claim.progress !== undefined && untilMs === Infinity;

@@ -2,7 +2,7 @@ import { type ConsumerGroups, lostBefore, type RecordBatch, type RecordReader } 
 import type { LagTracker } from '@tandem/log/lag';
 import { isFarAhead } from '@tandem/prometheus/series';
 import { isWatermark, readHeader, watermarkOf } from '@tandem/records';
-import type { TenantWindows } from '@tandem/rules/evaluate';
+import type { RuleWindows } from '@tandem/rules/source';
 import { SerialQueue } from '@tandem/runtime/time';
 
 import { WentAheadError } from '../checkpoint/went-back.ts';
@@ -79,7 +79,7 @@ export class SourcePartition {
     this.#commits = new SourceCommits(claim, this.#losses);
   }
 
-  get windows(): TenantWindows | undefined {
+  get windows(): RuleWindows | undefined {
     return this.#running?.rules.evaluator.windows;
   }
 

@@ -90,8 +90,7 @@ export class SourceRules {
   async #replay(groups: readonly PlannedGroup[]): Promise<void> {
     const { source, queue, commits, losses, waiting } = this.#options;
     const { topic, partition, signal } = source.claim;
-    const evaluator = new SourceEvaluator(groups, { recorded: new Map() }, waiting);
-    source.memory.watch(evaluator, signal);
+    const evaluator = new SourceEvaluator(groups, { recorded: new Map() }, waiting, { memory: source.memory, signal });
     const { position } = commits;
     const last = await lastRecordBefore(source.log, { topic, partition, signal }, position);
     if (last !== undefined) await replayWindows(evaluator, last, source, watermarkOf(last.headers), commits.kept);
@@ -101,7 +100,6 @@ export class SourceRules {
       await losses.lookForShortLog(fromMs - CLOCK_SKEW_MS - evaluator.reachMs);
       signal.throwIfAborted();
       evaluator.takeOver(this.evaluator);
-      source.memory.release(this.evaluator);
       this.#running = { groups, evaluator };
     });
   }

@@ -1,7 +1,7 @@
 import type { Label } from '@tandem/prometheus/series';
 import { sortedLabels } from '@tandem/promql';
 import type { SampleReader } from '@tandem/remote-write';
-import { type SourceStage, UNSELECTED } from '@tandem/rules/evaluate';
+import { type TenantSeries, UNSELECTED } from '@tandem/rules/source';
 
 import { readerInto } from '../records/stage-reader.ts';
 import type { SenderClock } from '../schedule/sender-clock.ts';
@@ -11,7 +11,7 @@ import type { SourceObserver } from './source-observer.ts';
 
 interface TimedReaderOptions {
   readonly evaluator: SourceEvaluator;
-  readonly stage: SourceStage;
+  readonly stage: TenantSeries;
   readonly sender: SenderClock;
   /** The cluster that decides the record's partition, or the empty string. */
   readonly keyedBy: string;

@@ -1,5 +1,6 @@
 import { recordOf } from '@tandem/notifier';
-import type { TenantWindows, TickOutcome } from '@tandem/rules/evaluate';
+import type { LaneOutcome } from '@tandem/rules/merge';
+import { countSeriesRead, type RuleWindows } from '@tandem/rules/source';
 import {
   groupNameOf,
   hasAlertingRules,
@@ -23,7 +24,6 @@ import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
 import type { ActiveRules } from '../versions/active-rules.ts';
 import { MAX_PROBLEM_LENGTH } from './alert-status.ts';
 import type { GroupReport, RuleReport } from './rules-report.ts';
-import { countSeriesRead } from './series-read.ts';
 
 /** A group's last evaluation in one merge partition. The lists have an entry for each rule. */
 interface LastResult {
@@ -47,7 +47,7 @@ export class MergeResults {
   note(
     planned: PlannedGroup,
     { timeMs, includes, passOf, position }: CompleteEvaluation,
-    evaluated: readonly (TickOutcome & { readonly lane: Lane; readonly pass: Pass })[],
+    evaluated: readonly Pick<LaneOutcome, 'lane' | 'pass' | 'outcomes' | 'steps'>[],
     nowMs: number,
   ): void {
     const { id, rules } = planned;
@@ -100,10 +100,10 @@ function isPartOf(pass: Pass, key: Lane): boolean {
 
 /** Reports how each rule does in the partitions that this instance owns. Those register here while they run. */
 export class RuleStatus {
-  readonly sources = new Set<{ readonly windows: TenantWindows | undefined }>();
+  readonly sources = new Set<{ readonly windows: RuleWindows | undefined }>();
   readonly merges = new Set<{
     readonly results: MergeResults;
-    readonly history: TenantWindows | undefined;
+    readonly history: RuleWindows | undefined;
     readonly past: Past | undefined;
   }>();
   readonly #rules: ActiveRules;

@@ -1,7 +1,9 @@
 import { joined } from '@tandem/promql';
-import type { TenantWindows } from '@tandem/rules/evaluate';
-import type { Leaf, PlannedGroup, PlannedRule } from '@tandem/rules/groups';
 import { entryOf } from '@tandem/runtime/maps';
+
+import type { PlannedGroup, PlannedRule } from '../plan/planned-group.ts';
+import type { Leaf } from '../plan/program.ts';
+import type { RuleWindows } from './rule-windows.ts';
 
 /**
  * Counts the distinct series that each rule reads in some windows. The work depends on the number of rules and not on
@@ -9,10 +11,10 @@ import { entryOf } from '@tandem/runtime/maps';
  */
 export function countSeriesRead(
   groups: readonly PlannedGroup[],
-  windows: { readonly stream: readonly TenantWindows[]; readonly history: readonly TenantWindows[] },
+  windows: { readonly stream: readonly RuleWindows[]; readonly history: readonly RuleWindows[] },
 ): ReadonlyMap<PlannedRule, number> {
   const counts = new Map<PlannedRule, number>();
-  const count = (all: readonly TenantWindows[], readers: ReadonlyMap<string, readonly PlannedRule[]>): void => {
+  const count = (all: readonly RuleWindows[], readers: ReadonlyMap<string, readonly PlannedRule[]>): void => {
     for (const stage of all.flatMap(({ stages }) => [...stages.values()])) {
       for (const { leaves, series } of stage.selections()) {
         const rules = new Set(joined(leaves.map(({ id }) => readers.get(id) ?? [])));

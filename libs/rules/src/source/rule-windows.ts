@@ -1,0 +1,19 @@
+// What the service may do with windows. It can neither make nor evaluate them, so it cannot pass the budget by.
+import type { SourceStage } from '../evaluate/source-stage.ts';
+import type { TenantWindows } from '../evaluate/tenant-windows.ts';
+
+type Samples = 'find' | 'open' | 'moveTo' | 'add' | 'addHistogram' | 'addStaleMarker' | 'onDropped';
+type Activity = 'markSeen' | 'passTime' | 'clusters' | 'activeSinceMs';
+type Selection = 'clusterOf' | 'leavesOf' | 'selections' | 'shares' | 'isOverLimit';
+
+/** Takes the samples of one tenant. */
+export type TenantSeries = Pick<SourceStage, Samples | Activity | Selection>;
+
+type Ageing = 'reachMs' | 'series' | 'passTime' | 'sweep';
+type Parts = 'longReachMs' | 'oldestSampleMs' | 'sealedMs' | 'chunks' | 'missingCovers' | 'load' | 'forgetCovers';
+
+/** The windows of all tenants in a source or a history. */
+export interface RuleWindows extends Pick<TenantWindows, Ageing | Parts> {
+  readonly stages: ReadonlyMap<string, TenantSeries>;
+  stageOf(tenant: string): TenantSeries;
+}
