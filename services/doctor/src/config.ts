@@ -21,6 +21,7 @@ interface OwnKeys {
     readonly samples_retention_size?: number | undefined;
     readonly kafka: {
       readonly brokers: readonly string[];
+      readonly client_rack?: string | undefined;
       readonly tls: { readonly enabled: boolean };
       readonly sasl: { readonly mechanism?: string | undefined };
     };

@@ -33,7 +33,7 @@ import { Offsets } from './read/offsets.ts';
 import { type ReadContext, readPartition } from './read/partition-reader.ts';
 import { APPEND_TIME, TIMESTAMP_TYPE } from './topics/configuration.ts';
 import { Seals } from './topics/seal.ts';
-import { KafkaTopicAdmin } from './topics/topic-admin.ts';
+import { type Alteration, KafkaTopicAdmin } from './topics/topic-admin.ts';
 import type { KafkaSasl, SocketFactory } from './wire/connection.ts';
 import { asLogError } from './wire/errors.ts';
 
@@ -281,15 +281,16 @@ export class KafkaLog implements Log {
     return this.#topics.checkTopics(topics, onDifference);
   }
 
-  /** Sets some of a topic's settings, by Kafka's names. @throws {LogError} `misconfigured` if the brokers refuse */
-  async alterTopic(topic: string, values: ReadonlyMap<string, string>): Promise<void> {
+  /** Sets one of a topic's settings, by Kafka's name. @throws {LogError} `misconfigured` without the right */
+  async alterTopic(topic: string, setting: string, value: string): Promise<Alteration> {
     this.#expectOpen();
-    return this.#topics.alterTopic(topic, values);
+    return this.#topics.alterTopic(topic, setting, value);
   }
 
   /** Lets the brokers set the append times of a topic that was created with `isBeingFilled`. */
-  finishFilling(topic: string): Promise<void> {
-    return this.alterTopic(topic, new Map([[TIMESTAMP_TYPE, APPEND_TIME]]));
+  async finishFilling(topic: string): Promise<void> {
+    const result = await this.alterTopic(topic, TIMESTAMP_TYPE, APPEND_TIME);
+    if (result.outcome === 'fixed') throw new LogError('misconfigured', result.message);
   }
 
   async seal(topics: readonly TopicSettings[], isSealed: boolean, probe = EMPTY_RECORD): Promise<void> {
@@ -317,6 +318,11 @@ export class KafkaLog implements Log {
    */
   unreachableBrokers(timeoutMs: number): Promise<ReadonlyMap<string, string>> {
     return this.#query('reach Kafka', () => this.#cluster.unreachableBrokers(timeoutMs));
+  }
+
+  /** Returns the `broker.rack` of the live brokers that have one. */
+  racks(): Promise<ReadonlySet<string>> {
+    return this.#query('reach Kafka', () => this.#cluster.racks());
   }
 
   close(): Promise<void> {

@@ -14,6 +14,7 @@ import { describeError } from '@tandem/runtime/errors';
 
 import type { DoctorConfig } from '../config.ts';
 import type { Installation } from '../installation.ts';
+import { rackFindings } from './rack.ts';
 import { examineTopics, type WithTopics } from './topics.ts';
 
 interface ExaminedLog extends Store {
@@ -58,10 +59,8 @@ export function logFinding({ stream }: DoctorConfig, error: unknown): Finding {
   return { health: 'failing', problem: `The log cannot be used: ${describeError(error)}.`, remedy };
 }
 
-async function brokerFindings(log: Log, timeoutMs: number): Promise<readonly Finding[]> {
-  const driver = log instanceof RepartitionedLog ? log.driver : log;
-  if (!('unreachableBrokers' in driver)) return [];
-  return [...(await (driver as KafkaLog).unreachableBrokers(timeoutMs))].map(([address, cause]) => ({
+async function brokerFindings(kafka: KafkaLog, timeoutMs: number): Promise<readonly Finding[]> {
+  return [...(await kafka.unreachableBrokers(timeoutMs))].map(([address, cause]) => ({
     health: 'failing',
     problem: `The broker ${address} cannot be reached from here (${cause}). Kafka takes it for healthy, so its partitions wait.`,
     remedy:
@@ -71,8 +70,14 @@ async function brokerFindings(log: Log, timeoutMs: number): Promise<readonly Fin
 
 async function examineReachable(installation: WithTopics, log: Log, timeoutMs: number): Promise<Examined> {
   await log.ping();
-  const unreachable = await brokerFindings(log, Math.ceil(timeoutMs / 2));
-  return unreachable.length > 0 ? { facts: [], findings: unreachable } : examineTopics(installation, log);
+  const driver = log instanceof RepartitionedLog ? log.driver : log;
+  if (!('unreachableBrokers' in driver)) return examineTopics(installation, log);
+  const kafka = driver as KafkaLog;
+  const unreachable = await brokerFindings(kafka, Math.ceil(timeoutMs / 2));
+  if (unreachable.length > 0) return { facts: [], findings: unreachable };
+  const { facts, findings } = await examineTopics(installation, log);
+  const { client_rack: rack = '' } = installation.config.stream.kafka;
+  return { facts, findings: [...findings, ...(rack === '' ? [] : rackFindings(rack, await kafka.racks()))] };
 }
 
 const FULL_BYTES = 64 * 1024 ** 2;

@@ -57,7 +57,11 @@ export async function applySettings(flags: Arguments<typeof APPLY>, host: Topics
 /** Each setting is sent by itself, so that one which a provider has fixed does not stop the others. */
 async function apply(driver: KafkaLog, change: Change): Promise<boolean> {
   try {
-    await driver.alterTopic(change.topic, new Map([[change.setting, change.expected]]));
+    const result = await driver.alterTopic(change.topic, change.setting, change.expected);
+    if (result.outcome === 'fixed') {
+      console.error(change.isOptional ? `${result.message} (Tandem runs without it)` : result.message);
+      return change.isOptional;
+    }
   } catch (error) {
     if (!(error instanceof LogError && error.reason === 'misconfigured')) throw error;
     console.error(error.message);

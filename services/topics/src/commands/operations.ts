@@ -30,7 +30,7 @@ export const TOPICS_OPERATIONS: readonly Operation<TopicsConfig, TopicsHost>[] =
     name: 'apply',
     summary: 'give the topics on Kafka the configured settings',
     examples: ['tandem topics apply --dry-run', 'tandem topics apply --shorten --config.file=tandem.yaml'],
-    note: 'The services keep running. It exits with 1 if it has held a change back, or the brokers refuse one.',
+    note: 'The services keep running. It exits with 1 if it has held a change back, or the brokers refuse one that is not optional.',
     parameters: APPLY,
     load: async () => (await import('./apply.ts')).applySettings,
   }),

@@ -16,6 +16,8 @@ import {
 export interface Change extends TopicMismatch {
   /** Whether it lowers a retention time or size. */
   readonly shortens: boolean;
+  /** Whether a provider may keep its own value. Tandem neither depends on it, nor was it configured. */
+  readonly isOptional: boolean;
 }
 
 interface Plan {
@@ -36,8 +38,12 @@ export async function planChanges(
   const mismatches = await log.checkTopics(topics, (difference) => differences.push(difference));
   await expectFilled(log, prefix, topics, mismatches);
   const all: Change[] = [
-    ...mismatches.map((mismatch) => ({ ...mismatch, shortens: false })),
-    ...differences.map(({ effect, ...difference }) => ({ ...difference, shortens: effect === 'keeps-more' })),
+    ...mismatches.map((mismatch) => ({ ...mismatch, shortens: false, isOptional: false })),
+    ...differences.map(({ effect, ...difference }) => ({
+      ...difference,
+      shortens: effect === 'keeps-more',
+      isOptional: effect === 'other' || effect === 'weak',
+    })),
   ];
   return {
     changes: all.filter(({ setting }) => !NO_SETTINGS.has(setting)),

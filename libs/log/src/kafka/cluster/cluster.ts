@@ -252,6 +252,10 @@ export class Cluster {
     return this.#brokers.unreachable(metadataQuery([]), timeoutMs);
   }
 
+  async racks(): Promise<ReadonlySet<string>> {
+    return (await this.askAny(metadataQuery([]))).racks;
+  }
+
   /** Closes every connection, failing any requests in flight. Idempotent. */
   close(): void {
     clearInterval(this.#refresher);

@@ -33,6 +33,12 @@ export function topicConfiguration(settings: TopicSettings): Readonly<Record<str
   };
 }
 
+/** Whether a topic is still worth creating if the brokers refuse this setting. The check reports what it then has. */
+export function isOptional(setting: string, value: string): boolean {
+  if (setting === RETENTION_SIZE) return Number(value) === UNLIMITED;
+  return setting !== RETENTION_TIME && !(setting in REQUIRED);
+}
+
 /** Segments roll early because only closed segments are compacted. Tombstones stay long enough for slow readers. */
 const COMPACTED = {
   'segment.bytes': String(64 * MIB),
@@ -64,6 +70,8 @@ export interface ActualTopic extends Replication {
   readonly partitions: number;
   /** The topic's settings by name, with the brokers' defaults. A Kafka-compatible service omits those it lacks. */
   readonly values: ReadonlyMap<string, string>;
+  /** The settings that the brokers mark as read-only. */
+  readonly fixed?: ReadonlySet<string>;
 }
 
 export interface Comparison {
@@ -100,7 +108,10 @@ export function compareTopic(settings: TopicSettings, actual: ActualTopic): Comp
     if (REQUIRED[setting]?.(found.actual, expected) === false) mismatches.push(found);
     else if (value !== undefined && isOther(setting, value, expected)) differences.push({ ...found, effect: 'other' });
   }
-  return { mismatches, differences };
+  // A warning about a harmless setting that nobody can change would never end.
+  const matters = ({ effect, setting }: TopicDifference): boolean =>
+    effect !== 'other' || actual.fixed?.has(setting) !== true;
+  return { mismatches, differences: differences.filter(matters) };
 }
 
 function isOther(setting: string, actual: string, expected: string): boolean {

@@ -3,15 +3,16 @@ import type { TopicDifference, TopicMismatch, TopicOutcome } from '../../log.ts'
 import type { TopicSettings } from '../../topics.ts';
 import { retryOrFail } from '../cluster/cluster.ts';
 import { BrokerError, isTransient } from '../wire/errors.ts';
-import { type Comparison, compareTopic, MIN_IN_SYNC, topicConfiguration } from './configuration.ts';
+import { type Comparison, compareTopic, isOptional, MIN_IN_SYNC, topicConfiguration } from './configuration.ts';
 import {
   type ConfigEntry,
   describeConfig,
   fetchValues,
-  notYetApplied,
   refusal,
+  refusesSetting,
   setValues,
   type TopicCluster,
+  valuesOf,
 } from './topic-config.ts';
 
 const UNKNOWN_TOPIC = 3;
@@ -19,24 +20,48 @@ const TOPIC_ALREADY_EXISTS = 36;
 /** Kafka's config source for a per-topic override. */
 const DYNAMIC_TOPIC_CONFIG = 1;
 
+/** The brokers have accepted a value, but show another. They apply it a moment later, or never. */
+class NotShownError extends Error {}
+
+/** A setting is `fixed` if the brokers refuse the value, or accept it and keep their own. */
+export type Alteration = { readonly outcome: 'set' } | { readonly outcome: 'fixed'; readonly message: string };
+
+type SettingFilter = (setting: string, value: string) => boolean;
+
 /** Creates, checks and changes Kafka topics. */
 export class KafkaTopicAdmin {
   readonly #cluster: TopicCluster;
   readonly #timeoutMs: number;
+  /** The optional settings that the brokers have ignored once. Further topics do not wait for them. */
+  readonly #ignored = new Set<string>();
 
   constructor(cluster: TopicCluster, timeoutMs: number) {
     this.#cluster = cluster;
     this.#timeoutMs = timeoutMs;
   }
 
+  /** A topic that the brokers refuse is created without its optional settings, and then gets those that they take. */
   async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {
-    if (topics.length === 0) return [];
-    const outcomes = await retryOrFail(this.#timeoutMs, 'create topics', () => this.#create(topics));
+    const whole = await this.#create(topics, () => true, refusesSetting);
+    const refused = topics.filter(({ name }) => !whole.has(name));
+    const bare = await this.#create(
+      refused,
+      (setting, value) => !isOptional(setting, value),
+      () => false,
+    );
     for (const { name, partitions } of topics) await this.#waitForLeaders(name, partitions);
-    for (const { name } of topics) {
-      await retryOrFail(this.#timeoutMs, `set ${MIN_IN_SYNC} of "${name}"`, () => this.#requireTwoCopies(name));
+    await Promise.all(
+      refused.filter(({ name }) => bare.get(name) === 'created').map((topic) => this.#addOptional(topic)),
+    );
+    for (const { name } of topics) await this.#requireTwoCopies(name).catch(throwOutage);
+    return topics.map(({ name }) => ({ topic: name, outcome: whole.get(name) ?? bare.get(name) ?? 'exists' }));
+  }
+
+  /** Each is sent by itself, because providers word their refusals differently, and may name only one setting. */
+  async #addOptional(topic: TopicSettings): Promise<void> {
+    for (const [setting, value] of Object.entries(topicConfiguration(topic))) {
+      if (isOptional(setting, value)) await this.alterTopic(topic.name, setting, value).catch(throwOutage);
     }
-    return outcomes;
   }
 
   /**
@@ -44,35 +69,43 @@ export class KafkaTopicAdmin {
    * was set for the topic stays, and so does one that may not be changed. The check reports both.
    */
   async #requireTwoCopies(name: string): Promise<void> {
-    if ((await this.#cluster.replication(name)).factor < 3) return;
     const isWeak = ({ configName, configValue, configSource }: ConfigEntry): boolean =>
       configName === MIN_IN_SYNC && configValue === '1' && configSource !== DYNAMIC_TOPIC_CONFIG;
-    try {
-      const entries = await this.#cluster.askAny((broker) => describeConfig(broker, name));
-      if (entries.some(isWeak)) await this.#alter(name, new Map([[MIN_IN_SYNC, '2']]));
-    } catch (error) {
-      if (isTransient(error)) throw error;
-    }
+    const entries = await retryOrFail(this.#timeoutMs, `check topic "${name}"`, async () => {
+      const { factor } = await this.#cluster.replication(name);
+      return factor < 3 ? [] : this.#cluster.askAny((broker) => describeConfig(broker, name));
+    });
+    if (entries.some(isWeak)) await this.alterTopic(name, MIN_IN_SYNC, '2');
   }
 
-  async #create(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {
-    const controller = await this.#cluster.controller();
-    const response = await controller.call('CreateTopics', {
-      topics: topics.map((settings) => ({
-        topic: settings.name,
-        numPartitions: settings.partitions,
-        replicationFactor: settings.replicationFactor ?? -1,
-        configEntries: Object.entries(topicConfiguration(settings)).map(([name, value]) => ({ name, value })),
-      })),
-      timeout: this.#timeoutMs,
+  /** The result leaves out the topics whose error `isTolerated`. */
+  async #create(
+    topics: readonly TopicSettings[],
+    isSent: SettingFilter,
+    isTolerated: (code: number) => boolean,
+  ): Promise<ReadonlyMap<string, TopicOutcome['outcome']>> {
+    const outcomes = new Map<string, TopicOutcome['outcome']>();
+    if (topics.length === 0) return outcomes;
+    const requests = topics.map((settings) => ({
+      topic: settings.name,
+      numPartitions: settings.partitions,
+      replicationFactor: settings.replicationFactor ?? -1,
+      configEntries: Object.entries(topicConfiguration(settings))
+        .filter(([name, value]) => isSent(name, value))
+        .map(([name, value]) => ({ name, value })),
+    }));
+    await retryOrFail(this.#timeoutMs, 'create topics', async () => {
+      const controller = await this.#cluster.controller();
+      const { topicErrors } = await controller.call('CreateTopics', { topics: requests, timeout: this.#timeoutMs });
+      const results = new Map(topicErrors.map((entry) => [entry.topic, entry]));
+      for (const { name } of topics) {
+        const { errorCode = 0, errorMessage = null } = results.get(name) ?? {};
+        if (errorCode === 0) outcomes.set(name, 'created');
+        else if (errorCode === TOPIC_ALREADY_EXISTS) outcomes.set(name, 'exists');
+        else if (!isTolerated(errorCode)) throw refusal(`create topic "${name}"`, errorCode, errorMessage);
+      }
     });
-    const results = new Map(response.topicErrors.map((entry) => [entry.topic, entry]));
-    return topics.map(({ name }) => {
-      const { errorCode = 0, errorMessage = null } = results.get(name) ?? {};
-      if (errorCode !== 0 && errorCode !== TOPIC_ALREADY_EXISTS)
-        throw refusal(`create topic "${name}"`, errorCode, errorMessage);
-      return { topic: name, outcome: errorCode === 0 ? 'created' : 'exists' };
-    });
+    return outcomes;
   }
 
   /** Waits until every partition has a leader, because a new topic takes time to reach all brokers. */
@@ -112,8 +145,9 @@ export class KafkaTopicAdmin {
       this.#cluster.forgetTopic(name);
       const { leaders } = await this.#cluster.topic(name);
       const replication = await this.#cluster.replication(name);
-      const values = await fetchValues(this.#cluster, name);
-      return compareTopic(settings, { ...replication, partitions: leaders.length, values });
+      const entries = await this.#cluster.askAny((broker) => describeConfig(broker, name));
+      const fixed = new Set(entries.filter(({ readOnly }) => readOnly).map(({ configName }) => configName));
+      return compareTopic(settings, { ...replication, partitions: leaders.length, values: valuesOf(entries), fixed });
     } catch (error) {
       if (!(error instanceof LogError && error.reason === 'unknown-topic')) throw error;
       const missing = { topic: name, setting: 'partitions', expected: String(partitions), actual: 'missing' };
@@ -121,15 +155,29 @@ export class KafkaTopicAdmin {
     }
   }
 
-  alterTopic(name: string, values: ReadonlyMap<string, string>): Promise<void> {
-    const action = `set ${[...values.keys()].join(', ')} of "${name}"`;
-    return retryOrFail(this.#timeoutMs, action, () => this.#alter(name, values));
+  /** Resolves once a broker shows the value. @throws {LogError} after an outage, or without the right */
+  async alterTopic(name: string, setting: string, value: string): Promise<Alteration> {
+    const action = `set ${setting} of "${name}"`;
+    try {
+      await retryOrFail(this.#timeoutMs, action, () => setValues(this.#cluster, name, new Map([[setting, value]])));
+      await retryOrFail(this.#ignored.has(setting) ? 0 : this.#timeoutMs, action, async () => {
+        const shown = (await fetchValues(this.#cluster, name)).get(setting);
+        if (shown !== value && Number(shown) !== Number(value)) throw new NotShownError('the brokers ignore it');
+      });
+      return { outcome: 'set' };
+    } catch (error) {
+      if (!(error instanceof LogError)) throw error;
+      const { cause, message } = error;
+      const isIgnored = cause instanceof NotShownError;
+      if (isIgnored && isOptional(setting, value)) this.#ignored.add(setting);
+      if (isIgnored || (cause instanceof BrokerError && refusesSetting(cause.code)))
+        return { outcome: 'fixed', message };
+      throw error;
+    }
   }
+}
 
-  /** @throws {BrokerError} a transient error until a broker shows the new values */
-  async #alter(name: string, values: ReadonlyMap<string, string>): Promise<void> {
-    await setValues(this.#cluster, name, values);
-    const shown = await fetchValues(this.#cluster, name);
-    if ([...values].some(([setting, value]) => shown.get(setting) !== value)) throw notYetApplied();
-  }
+/** Lets any answer of the brokers pass that a retry would not change. */
+function throwOutage(error: unknown): void {
+  if (isTransient(error instanceof LogError ? (error.cause ?? error) : error)) throw error;
 }

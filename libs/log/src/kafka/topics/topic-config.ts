@@ -54,3 +54,11 @@ export function refusal(action: string, code: number, message: string | null): E
 export function notYetApplied(): BrokerError {
   return new BrokerError(REQUEST_TIMED_OUT);
 }
+
+/** INVALID_CONFIG, INVALID_REQUEST and POLICY_VIOLATION. A missing right has another code. */
+const SETTING_REFUSALS: ReadonlySet<number> = new Set([40, 42, 44]);
+
+/** Whether a provider may answer with this code because it does not let its users choose a setting. */
+export function refusesSetting(code: number): boolean {
+  return SETTING_REFUSALS.has(code);
+}

@@ -128,6 +128,7 @@ export interface Exchanges {
           readonly configName: string;
           readonly configValue: string | null;
           readonly configSource: number;
+          readonly readOnly: boolean;
         }[];
       }[];
     };

@@ -23,6 +23,7 @@ interface TopicMetadata {
 export interface Metadata {
   /** The live brokers, by node id. */
   readonly brokers: ReadonlyMap<number, Address>;
+  readonly racks: ReadonlySet<string>;
   readonly controllerId: number;
   readonly topics: readonly TopicMetadata[];
 }
@@ -58,6 +59,7 @@ class MetadataReader {
   readonly #reader: ByteReader;
   readonly #version: number;
   readonly #isFlexible: boolean;
+  readonly #racks = new Set<string>();
 
   constructor(payload: Buffer, version: number) {
     this.#reader = new ByteReader(payload);
@@ -70,13 +72,19 @@ class MetadataReader {
     this.#reader.int32(); // Throttle time.
     const brokers = new Map(this.#array(() => this.#broker()));
     this.#text(); // Cluster id.
-    return { brokers, controllerId: this.#reader.int32(), topics: this.#array(() => this.#topic()) };
+    return {
+      brokers,
+      racks: this.#racks,
+      controllerId: this.#reader.int32(),
+      topics: this.#array(() => this.#topic()),
+    };
   }
 
   #broker(): [number, Address] {
     const nodeId = this.#reader.int32();
     const address = { host: this.#text(), port: this.#reader.int32() };
-    this.#text(); // Rack.
+    const rack = this.#text();
+    if (rack !== '') this.#racks.add(rack);
     this.#endStructure();
     return [nodeId, address];
   }
