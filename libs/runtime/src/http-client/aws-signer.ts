@@ -53,6 +53,16 @@ export class AwsSigner implements Authenticator {
     return signed.headers;
   }
 
+  /** Returns the URL with a signature for a GET in its query. The result is a secret. */
+  async presign(url: URL, lifetimeSeconds: number): Promise<string> {
+    const { protocol, hostname, host, pathname: path, searchParams } = url;
+    const { query = {} } = await this.#signer.presign(
+      { method: 'GET', protocol, hostname, path, query: Object.fromEntries(searchParams), headers: { host } },
+      { signingDate: new Date(this.#context.now()), expiresIn: lifetimeSeconds },
+    );
+    return `${url.origin}${path}?${buildQueryString(query)}`;
+  }
+
   close(): Promise<void> {
     return this.#sts.destroy();
   }

@@ -1,6 +1,7 @@
 import { describeError } from '../errors/describe-error.ts';
 import { type SecretSource, secretSource } from '../secret-files/index.ts';
 import type { Authenticator } from './authenticator.ts';
+import { loadAwsSigner } from './load-aws-signer.ts';
 import { basicAuthFromUrl, type ClientContext } from './connections.ts';
 import { RequestError } from './deadline.ts';
 import type { OutgoingRequest, RequestHeaders } from './exchange.ts';
@@ -120,6 +121,6 @@ function cloudLoader(
   { sigv4, azuread }: HttpConfig,
   context: ClientContext,
 ): (() => Promise<Authenticator>) | undefined {
-  if (sigv4 !== undefined) return async () => new (await import('./aws-signer.ts')).AwsSigner(sigv4, context);
+  if (sigv4 !== undefined) return () => loadAwsSigner(sigv4, context);
   return azuread && (async () => new (await import('./azure-tokens.ts')).AzureTokens(azuread, context));
 }

@@ -3,6 +3,7 @@ export { type ClientContext } from './connections.ts';
 export { RequestError } from './deadline.ts';
 export { HttpClient, type HttpRequest } from './http-client.ts';
 export { type HttpConfig, type OAuth2Config } from './http-config.ts';
+export { loadAwsSigner } from './load-aws-signer.ts';
 export { ClientCredentials } from './oauth2.ts';
 export { type Environment } from './proxy-rule.ts';
 export { type HttpResponse, oneLine } from './response.ts';

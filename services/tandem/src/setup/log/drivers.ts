@@ -75,7 +75,7 @@ export async function openKafka(
   { isLight = false } = {},
 ): Promise<KafkaLog> {
   const { openKafkaLog } = await import('@tandem/log/kafka');
-  const { brokers, client_id: clientId, request_timeout: timeoutMs, tls, sasl } = config.stream.kafka;
+  const { brokers, client_id: clientId, request_timeout: timeoutMs, tls } = config.stream.kafka;
   const { session_timeout: sessionTimeoutMs, client_rack: rack, topic_prefix: prefix } = config.stream.kafka;
   return openKafkaLog(
     defined({
@@ -86,7 +86,7 @@ export async function openKafka(
       rack: rack === undefined ? undefined : { id: rack, topics: BULK_TOPICS.map((id) => prefix + id) },
       logger,
       tls: tls.enabled ? tlsOf(tls) : undefined,
-      sasl: await saslOf(sasl, logger),
+      sasl: await saslOf(config.stream.kafka, logger),
       onLastingError: health?.report,
       onRequest: health?.reportRequest,
       onWritten: health?.reportWrite,
@@ -136,7 +136,7 @@ export async function openLeases(config: TandemConfig, logger: Logger): Promise<
 }
 
 type TlsConfig = TandemConfig['lease']['redis']['tls'];
-type SaslConfig = TandemConfig['stream']['kafka']['sasl'];
+type KafkaConfig = TandemConfig['stream']['kafka'];
 
 const SASL_MECHANISMS = {
   plain: 'PLAIN',
@@ -144,9 +144,13 @@ const SASL_MECHANISMS = {
   'scram-sha-512': 'SCRAM-SHA-512',
 } as const;
 
-async function saslOf(sasl: SaslConfig, logger: Logger): Promise<KafkaSasl | undefined> {
+async function saslOf({ brokers, sasl }: KafkaConfig, logger: Logger): Promise<KafkaSasl | undefined> {
   const { mechanism, username, password, oauth2, token_file: file = '', extensions } = sasl;
   if (mechanism === undefined) return undefined;
+  if (mechanism === 'aws-msk-iam') {
+    const { mskTokens } = await import('./msk-tokens.ts');
+    return { mechanism: 'OAUTHBEARER', tokens: await mskTokens({ brokers, sasl }) };
+  }
   if (mechanism === 'oauthbearer') {
     const { endpointTokens, fileTokens } = await import('./kafka-tokens.ts');
     const tokens = oauth2 === undefined ? fileTokens(file) : endpointTokens(oauth2, logger);
