@@ -6,5 +6,6 @@ export {
   type LagLog,
   partitionLag,
 } from './lag/consumer-lag.ts';
+export { endAbandonedPause } from './layout/abandoned-pause.ts';
 export { growPartitions } from './layout/change-layout.ts';
 export { type TopicsHost } from './commands/host.ts';

@@ -23,7 +23,7 @@ export type WithTopics = Pick<Installation, 'config' | 'essentialTopics' | 'opti
 
 const SEALED = warning(
   'The topic samples is closed, so senders get 503.',
-  'Wait for "tandem topics grow" or "renew". If neither is running, run "tandem topics open".',
+  'Wait for "tandem topics grow" or "renew". If it was killed and ingest does not resume within a minute, run "tandem topics open".',
 );
 
 /** @throws {LogError} */

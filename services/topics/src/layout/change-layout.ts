@@ -127,7 +127,11 @@ async function resumeIngestion(options: GrowOptions, change: LayoutChange): Prom
     return active;
   } catch (cause) {
     if (isLayoutLost(cause) && !signal.aborted) return resumeIngestion(options, change);
-    throw new LogError('unavailable', 'ingestion stays paused until you run "tandem topics open"', { cause });
+    throw new LogError(
+      'unavailable',
+      'ingestion stays paused until ingest resumes it, or you run "tandem topics open"',
+      { cause },
+    );
   }
 }
 

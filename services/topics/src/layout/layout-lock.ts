@@ -6,6 +6,11 @@ import { type LayoutOptions, retryWhileUnavailable } from './layout.ts';
 /** The delay before reporting a wait for the lock. It exceeds Kafka's initial group rebalance delay. */
 const REPORT_WAIT_MS = 6000;
 
+interface LockOptions extends Pick<LayoutOptions, 'log' | 'config' | 'report' | 'signal'> {
+  /** Receives the errors of the wait, which goes on. */
+  readonly onError?: (error: unknown) => void;
+}
+
 /**
  * Runs `work` while no other command can change the layout or seal its topics, waiting for the lock if necessary.
  *
@@ -13,7 +18,7 @@ const REPORT_WAIT_MS = 6000;
  * @throws {LogError} `fenced` if the claim was lost, which can be retried, or `unknown-topic` without a `layout` topic
  */
 export async function withLayoutLock<T>(
-  { log, config, report, signal }: Pick<LayoutOptions, 'log' | 'config' | 'report' | 'signal'>,
+  { log, config, report, signal, onError = () => undefined }: LockOptions,
   work: (claim: Claim, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const prefix = config.stream.kafka.topic_prefix;
@@ -24,6 +29,7 @@ export async function withLayoutLock<T>(
   const request = {
     group: `${prefix}layout`,
     topics: [topic],
+    onError,
     onClaim: async (claim: Claim) => {
       if (claim.partition === LAYOUT_PARTITION) onAcquired(claim);
       await whenAborted(claim.signal);

@@ -16,9 +16,10 @@ import {
 import { WAIT_TIMEOUT_MS } from '@tandem/testing';
 
 import { electorOf } from '../../src/lag/consumer-lag.ts';
+import { endAbandonedPause } from '../../src/layout/abandoned-pause.ts';
 import { growPartitions, openSamples } from '../../src/layout/change-layout.ts';
 import { waitUntilDrained } from '../../src/layout/drain.ts';
-import { currentLayout } from '../../src/layout/layout.ts';
+import { currentLayout, sealSamples } from '../../src/layout/layout.ts';
 import { withActiveLayout } from '../../src/setup/active-layout.ts';
 import { CONFIG, configOf, newLog, PREFIX, readAll, topic } from './layout-fixture.ts';
 
@@ -241,7 +242,9 @@ describe('adding partitions', () => {
     giveUp.abort(new Error('enough'));
     await untilReported(messages, 'resuming ingestion');
     abandon.abort();
-    await expect(grown).rejects.toThrow('ingestion stays paused until you run "tandem topics open"');
+    await expect(grown).rejects.toThrow(
+      'ingestion stays paused until ingest resumes it, or you run "tandem topics open"',
+    );
   });
 
   test.each([
@@ -266,6 +269,22 @@ describe('adding partitions', () => {
     await grown;
     await opened;
     await expect(log.append([sample(key)])).rejects.toMatchObject({ reason: 'unavailable' });
+  });
+
+  test('keeps its pause while ingest watches it, whereas a pause without a command ends', async () => {
+    const log = await newLog();
+    const record = sample(clusterKey('t', 'c'));
+    const options = { log, config: CONFIG, signal: new AbortController().signal };
+    await sealSamples(options, true);
+    expect(await endAbandonedPause(options)).toBe(true);
+    await log.append([record]);
+    const { messages, grown } = growing(log, 4);
+    await untilReported(messages, 'waiting');
+    const watched = endAbandonedPause(options);
+    await readAll(log, 'tandem.dedup', [topic('samples')]);
+    await grown;
+    expect(await watched).toBe(false);
+    await expect(log.append([record])).rejects.toMatchObject({ reason: 'unavailable' });
   });
 
   test('briefly unseals the topic for a pending election', async () => {

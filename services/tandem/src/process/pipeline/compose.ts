@@ -13,6 +13,7 @@ import type { TandemConfig } from '../../setup/config/schema.ts';
 import { publishBodyPasses } from '../../setup/log/body-passes.ts';
 import { instancesTopicOf } from '../../setup/log/drivers.ts';
 import { needsOf, type Readers } from '../../setup/log/needs.ts';
+import { pauseWatch } from '../../setup/log/pause-watch.ts';
 import { requiredTopics } from '../../setup/log/window-topics.ts';
 import { clientSecretFiles } from '../../setup/secret-files.ts';
 import { securityOf } from '../../setup/security.ts';
@@ -115,6 +116,7 @@ async function pipelineParts(
     now: Date.now,
   };
   const watch = onLayoutChange && layoutWatch(log, onLayoutChange, supervisor);
+  const pause = pauseWatch({ log, config, supervisor, logger: logger.child({ component: 'log' }) });
   const hasAlerts = built.routes.some(({ path }) => path === '/api/v2/*');
   // The other services share the configuration, and often the machine, so they must leave that port free.
   const hasSenders = hasAlerts || built.routes.some(({ takesSamples }) => takesSamples);
@@ -168,6 +170,7 @@ async function pipelineParts(
       memory,
       ...(watch === undefined ? [] : [watch]),
       ...built.components,
+      ...(options.services.includes('ingest') ? [pause] : []),
       encoding,
       findings,
       acceptingConfig(options),
