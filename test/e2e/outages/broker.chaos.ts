@@ -126,7 +126,7 @@ stream: { driver: kafka, partitions: 4, kafka: { brokers: ${brokers}, topic_pref
 
 test('tandem topics create fails without a broker, and names it', async () => {
   const flags = ['--stream.driver=kafka', '--stream.kafka.brokers=127.0.0.1:1', QUICK_TIMEOUT];
-  const { exit, output } = await runTandem(['topics', 'create', ...flags]);
+  const { exit, output } = await runTandem(['topics', 'create', '--empty', ...flags]);
   expect(exit.code).toBe(1);
   expect(output).toContain('127.0.0.1:1');
 });

@@ -290,7 +290,7 @@ stream:
     function runCommand(source: string): ReturnType<typeof runTandem> {
       const file = join(folder.path, 'oauth.yaml');
       writeFileSync(file, streamWith(source));
-      return runTandem(['topics', 'create', `--config.file=${file}`, '--stream.kafka.request-timeout=30s']);
+      return runTandem(['topics', 'create', '--empty', `--config.file=${file}`, '--stream.kafka.request-timeout=30s']);
     }
 
     beforeAll(async () => {

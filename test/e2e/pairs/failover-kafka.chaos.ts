@@ -53,7 +53,7 @@ describeWith('a pair writing to separate services, on Kafka and Redis', () => {
     [broker, leases, surroundings] = await Promise.all([acquireKafka(), acquireRedis(), launchSurroundings()]);
     const stream = kafkaConfig(broker, { prefix, stream: `encoding: compact\n  ${SPREAD}` });
     const config = `${stream}${redisConfig(leases)}${pipelineConfig(surroundings)}`;
-    created = await runTandem(['topics', 'create', `--config.file=${await writeConfig(folder, config)}`]);
+    created = await runTandem(['topics', 'create', '--empty', `--config.file=${await writeConfig(folder, config)}`]);
     dedup = await launchTandem({ command: 'dedup', config });
     const forward = await launchTandem({ command: 'forward', config });
     excuseResends(surroundings, forward);

@@ -113,7 +113,7 @@ export async function createTopics(config: string): Promise<void> {
   await writeFile(file, config);
   // Tests shorten this timeout to notice outages, but a broker that has just started on a busy machine needs longer.
   const timeout = '--stream.kafka.request-timeout=30s';
-  const { exit, output } = await runTandem(['topics', 'create', `--config.file=${file}`, timeout]);
+  const { exit, output } = await runTandem(['topics', 'create', '--empty', `--config.file=${file}`, timeout]);
   await folder.remove();
   if (exit.code !== 0) throw new Error(`cannot create the topics: ${output}`);
 }

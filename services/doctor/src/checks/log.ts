@@ -14,6 +14,7 @@ import type { OpenLog } from '../installation.ts';
 import { checkAlertsOnly } from './alerts-only.ts';
 import { type Check, checkOf, type Outcome, outcomeOfStore, runCheck } from './check.ts';
 import { checkContents, CHECKS } from './contents.ts';
+import { leftoverFindings } from './leftover-log.ts';
 import { type Located, outOfSight } from './locate.ts';
 import { scatteredAgentFindings, spreadFindings } from './spread.ts';
 
@@ -63,6 +64,7 @@ export async function checkLog(located: Located, timeoutMs: number): Promise<rea
     ...examined.findings,
     ...scattered,
     ...spreadFindings(config.stream.spread, open.config.stream.spread),
+    ...(examined.isReadable ? await within(timeoutMs, () => leftoverFindings(open)).catch(() => []) : []),
     ...(driver?.isCopy === true ? [OLDER_FORMAT] : []),
   ];
   const ofAlerts =

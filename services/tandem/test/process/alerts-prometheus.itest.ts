@@ -114,7 +114,7 @@ describeWithKafka('a real Prometheus pair that sends only to tandem up, on Kafka
       const config = `stream: { driver: kafka, partitions: 2, kafka: { brokers: ['${broker.brokers.join("', '")}'], topic_prefix: ${prefix} } }\n`;
       const file = path.join(dir, 'topics.yaml');
       writeFileSync(file, config);
-      const { exit, output } = await runTandem(['topics', 'create', `--config.file=${file}`]);
+      const { exit, output } = await runTandem(['topics', 'create', '--empty', `--config.file=${file}`]);
       if (exit.code !== 0) throw new Error(`cannot create the topics: ${output}`);
       return config;
     },

@@ -1,15 +1,20 @@
 import { describeDifferences, describeMismatches } from '@tandem/admin/log/topic-problems';
+import type { Arguments } from '@tandem/admin/operation/parameters';
 import { type TopicDifference, type TopicId, topicName, type TopicOutcome, topicSettings } from '@tandem/log';
 
 import { withActiveLayout } from '../setup/active-layout.ts';
 import { topicOptions } from '../setup/topic-options.ts';
 import type { TopicsHost } from './host.ts';
+import type { CREATE } from './parameters.ts';
+import { takeEmbeddedLogAlong } from './take-along.ts';
 
 const WITH_SAMPLES: readonly TopicId[] = ['samples', 'deduped', 'rollups'];
 
 /** Creates missing topics and checks all of them. Returns 1 if Tandem cannot run on them. */
-export async function createTopics(_args: unknown, host: TopicsHost): Promise<number> {
-  const { config, open } = host.drivers();
+export async function createTopics({ isEmpty }: Arguments<typeof CREATE>, host: TopicsHost): Promise<number> {
+  const drivers = host.drivers();
+  if (!isEmpty) await takeEmbeddedLogAlong(drivers);
+  const { config, open } = drivers;
   const log = withActiveLayout(await open(), config);
   try {
     const topics = topicSettings(topicOptions(config));

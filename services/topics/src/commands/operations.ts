@@ -2,7 +2,7 @@ import { type Group, type Operation, operation } from '@tandem/admin/operation/o
 
 import type { TopicsConfig } from '../config.ts';
 import type { TopicsHost } from './host.ts';
-import { APPLY, BACKUP, GROW, RENEW, RESTORE } from './parameters.ts';
+import { APPLY, BACKUP, CREATE, GROW, RENEW, RESTORE } from './parameters.ts';
 
 const TOPICS_GROUP: Group = { name: 'topics', summary: 'manage the topics of the log' };
 const LOG_GROUP: Group = { name: 'log', summary: 'verify, repair, back up and restore the embedded log' };
@@ -22,7 +22,7 @@ export const TOPICS_OPERATIONS: readonly Operation<TopicsConfig, TopicsHost>[] =
     name: 'create',
     summary: 'create missing topics and check the settings of all topics',
     examples: ['tandem topics create --config.file=tandem.yaml'],
-    parameters: {},
+    parameters: CREATE,
     load: async () => (await import('./create.ts')).createTopics,
   }),
   operation({

@@ -2,6 +2,10 @@
 
 import { takes } from '@tandem/admin/operation/parameters';
 
+export const CREATE = {
+  isEmpty: takes.switch('--empty', 'do not copy the embedded log in storage.path into a new log on Kafka'),
+};
+
 const CHANGE = {
   timeoutMs: takes.duration('--timeout <duration>', 'maximum time to wait for the pipeline to drain', '10m'),
 };

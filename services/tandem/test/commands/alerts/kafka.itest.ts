@@ -36,7 +36,7 @@ describeWithKafka('two instances with separate directories on Kafka', () => {
       const file = path.join(dir, 'tandem.yaml');
       writeFileSync(file, config);
       if (index === 0) {
-        const { exit, output } = await runTandem(['topics', 'create', `--config.file=${file}`]);
+        const { exit, output } = await runTandem(['topics', 'create', '--empty', `--config.file=${file}`]);
         if (exit.code !== 0) throw new Error(`cannot create the topics: ${output}`);
       }
       const flags = [`--tandem.config-file=${file}`, '--cluster.peer-timeout=1s'];
