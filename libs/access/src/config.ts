@@ -25,7 +25,7 @@ export const webSection = section({
   senders_listen_address: address()
     .optional()
     .describe(
-      'A second address, which serves only remote write, posted alerts and the health checks. The main address then refuses samples and posted alerts. Only processes that run ingest or alerts listen on it.',
+      'A second address, which serves only remote write, posted alerts and the health checks. The main address then redirects samples and posted alerts to it. Only processes that run ingest or alerts listen on it.',
     ),
   allowed_hosts: z
     .array(hostName)

@@ -100,6 +100,25 @@ test.each([
   expect(await Promise.all(answers)).toEqual(served.map((is) => (is ? 'admitted' : 'web.senders_listen_address')));
 });
 
+test.each<[string, Headers, string | undefined]>([
+  ['/api/v1/write', { host: 'tandem:9460' }, '//tandem:9459/api/v1/write?cluster=c'],
+  ['/api/v2/alerts', { host: '[::1]' }, '//[::1]:9459/api/v2/alerts?cluster=c'],
+  ['/api/v1/write', { host: 'tandem/other' }, undefined],
+  ['/api/v2/alerts', { host: 'tandem', origin: 'https://other.example' }, undefined],
+])('a post to %s at the main address with %j is led to %s', async (path, headers, location) => {
+  const request = {
+    method: 'POST',
+    path,
+    queryText: 'cluster=c',
+    headers,
+    route: path,
+    takesSamples: path === '/api/v1/write',
+  };
+  const { web } = configFromText('web: { senders_listen_address: ":9459" }');
+  const response = location === undefined ? { status: 403 } : { status: 307, headers: { location } };
+  expect(await guardEntrance(web, undefined, NO_LOGGER)?.admit(request)).toMatchObject({ response });
+});
+
 test.each([
   ['allowed_hosts: ["tandem:9460"]', 'without scheme or port'],
   ['allowed_hosts: ["*"]', 'expected a host name'],

@@ -43,11 +43,27 @@ export function guardEntrance(
         (isFromSender ? undefined : hostRefusal(headers, isAllowedHost)) ??
         originRefusal(rules, request);
       if (reason === undefined) return inner?.admit(request) ?? { outcome: 'admitted', headers };
-      throttled.warn({ method, path, remoteAddress, reason }, 'request refused');
+      const location = isFromSender ? sendersLocation(rules, request) : undefined;
+      throttled.warn(
+        { method, path, remoteAddress, reason },
+        location === undefined ? 'request refused' : 'request redirected',
+      );
+      if (location !== undefined) return { outcome: 'refused', response: { status: 307, headers: { location } } };
       const response = { status: 403, headers: { 'x-content-type-options': 'nosniff' }, body: `${reason}\n` };
       return { outcome: 'refused', response };
     },
   };
+}
+
+/**
+ * Leads a sender from the main port to its own. It would drop its samples after a 403, whereas it follows a 307, and
+ * retries if it cannot reach that port. The location has no scheme, so the sender keeps its own.
+ */
+function sendersLocation({ senders_listen_address: senders }: EntranceRules, request: RequestHead): string | undefined {
+  const { headers, path, queryText = '', isAtSendersAddress = false } = request;
+  const host = /^([\w.-]+|\[[\da-f:.]+\])(?::\d+)?$/iu.exec(headers.host ?? '')?.[1];
+  if (senders === undefined || senders.port === 0 || isAtSendersAddress || host === undefined) return undefined;
+  return `//${host}:${senders.port}${path}${queryText === '' ? '' : `?${queryText}`}`;
 }
 
 function addressRefusal(rules: EntranceRules, request: RequestHead): string | undefined {

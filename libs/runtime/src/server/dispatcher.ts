@@ -100,7 +100,7 @@ export class Dispatcher {
   /** Checks credentials first, so an unauthorised client is rejected whether or not the path exists. */
   async #respondTo(match: Match, request: IncomingExchange): Promise<HttpResponse> {
     const { security, metrics } = this.#options;
-    const { path, isAtSendersAddress, incoming } = request;
+    const { path, queryText, isAtSendersAddress, incoming } = request;
     const { method = 'GET', socket } = incoming;
     const headers = headersOf(match, path, incoming);
     const route = templateOf(match);
@@ -108,6 +108,7 @@ export class Dispatcher {
     const head = {
       method,
       path,
+      queryText,
       headers,
       route,
       takesSamples,

@@ -15,7 +15,7 @@ export const SERVER_METRICS = {
   }),
   notAdmitted: counter({
     name: 'tandem_http_requests_not_admitted_total',
-    help: 'Requests rejected by access control, by route template and status: 401 missing or wrong credentials, 403 not permitted, 503 too many pending password checks.',
+    help: 'Requests rejected by access control, by route template and status: 307 sent on to the senders’ port, 401 missing or wrong credentials, 403 not permitted, 503 too many pending password checks.',
     labels: ['route', 'status'],
   }),
   misdirectedWrites: counter({

@@ -20,6 +20,8 @@ export interface RequestHead {
   readonly method: string;
   /** The path without the query string. */
   readonly path: string;
+  /** What follows the question mark. */
+  readonly queryText?: string;
   readonly headers: IncomingHttpHeaders;
   /** The matching route's template regardless of method, or `undefined` if no route has the path. */
   readonly route: string | undefined;

@@ -27,11 +27,14 @@ interface Row extends Omit<Finding, 'problem'> {
 }
 
 const isZero = ({ value }: InstanceSeries): boolean => value === 0;
-const isLogError = ({ labels }: InstanceSeries): boolean => labels['reason']?.startsWith('log-') === true;
+export const isLogError = ({ labels }: InstanceSeries): boolean => labels['reason']?.startsWith('log-') === true;
 const isRecentLogError = (series: InstanceSeries): boolean => isLogError(series) && series.quietMs < 15_000;
 /** Senders repeat these requests. They drop all others that are refused, and by default also those over a rate limit. */
-const isRetried = ({ labels }: InstanceSeries): boolean =>
+export const isRetried = ({ labels }: InstanceSeries): boolean =>
   ['overloaded', 'aborted', 'no-memory', 'counting-series', 'internal'].includes(labels['reason'] ?? '');
+/** Senders follow a 307, and retry a 503. */
+export const isDeniedWrite = ({ labels }: InstanceSeries): boolean =>
+  labels['status']?.startsWith('4') === true && /\/(?:write|push|receive|v1\/metrics)$/u.test(labels['route'] ?? '');
 /** Such a target has a finding of its own, with figures. */
 const hasLost = ({ labels: { target } }: InstanceSeries, facts: Facts): boolean =>
   target !== undefined && lossFindings(facts, target).length > 0;
@@ -187,15 +190,19 @@ const ROWS: readonly Row[] = [
   },
   {
     metrics: ['tandem_http_requests_not_admitted_total'],
-    // Senders retry a 503.
-    when: (series) =>
-      grew(series) &&
-      series.labels['status'] !== '503' &&
-      /\/(?:write|push|receive|v1\/metrics)$/u.test(series.labels['route'] ?? ''),
+    when: (series) => grew(series) && series.labels['status'] === '307',
+    health: 'warning',
+    problem: () => 'A sender uses the main port, and is redirected to web.senders_listen_address.',
+    remedy:
+      'Its samples and alerts arrive only if it reaches that port under the same host name. Give it the new port. Tandem’s log has its address.',
+  },
+  {
+    metrics: ['tandem_http_requests_not_admitted_total'],
+    when: (series) => grew(series) && isDeniedWrite(series),
     health: 'failing',
     problem: (list) => `Remote writes were not admitted (${list('status')}), so their samples do not arrive.`,
     remedy:
-      'The sender logs Tandem’s answer. For 401, check its password or token. For 403, check web.sending_users, ingest.credentials and web.senders_listen_address.',
+      'The sender logs Tandem’s answer. For 401, check its password or token. For 403, check web.sending_users and ingest.credentials.',
   },
   {
     metrics: ['tandem_http_refused_alert_posts_total'],
@@ -203,7 +210,7 @@ const ROWS: readonly Row[] = [
     health: 'failing',
     problem: (list) => `Posts of alerts were refused (${list('status')}), so nobody is notified of them.`,
     remedy:
-      'Check the sender’s entry under "alertmanagers". For 401 and 403, it needs basic_auth of its own and the senders’ port. Otherwise it needs api_version v2, a process with alerts.config_file, and no path_prefix under "tandem up". Tandem’s log has the sender’s address and the path.',
+      'Check the sender’s entry under "alertmanagers". For 401 and 403, it needs basic_auth of its own. Otherwise it needs api_version v2, a process with alerts.config_file, and no path_prefix under "tandem up". Tandem’s log has the sender’s address and the path.',
   },
   {
     metrics: ['tandem_ingest_refused_requests_total'],

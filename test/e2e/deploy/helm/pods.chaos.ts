@@ -225,8 +225,9 @@ describeSingle('the pod of the Helm chart in mode single', () => {
       1,
     );
     expect((await fetch(`${guarded.url}/-/healthy`)).status).toBe(401);
-    const write = async (url: string) => (await fetch(`${url}/api/v1/write`, { method: 'POST' })).status;
-    expect([await write(guarded.url), await write(`http://127.0.0.1:${sendersPort}`)]).toEqual([403, 401]);
+    const write = async (url: string) =>
+      (await fetch(`${url}/api/v1/write`, { method: 'POST', redirect: 'manual' })).status;
+    expect([await write(guarded.url), await write(`http://127.0.0.1:${sendersPort}`)]).toEqual([307, 401]);
   });
 });
 
