@@ -619,7 +619,7 @@ tests:
       - alertname: TandemRollupStopped
         eval_time: 30m
         exp_alerts:
-          - exp_labels: { severity: warning, job: t }
+          - exp_labels: { severity: critical, job: t }
             exp_annotations:
               summary: 'No rollup instance holds a partition.'
               runbook: docs/runbook.md#tandemrollupstopped

@@ -338,7 +338,7 @@ groups:
               and sum by (cluster, namespace, job) (tandem_rollup_claimed_partitions) > 0
             ) + 300
         for: 5m
-        labels: { severity: warning }
+        labels: { severity: critical }
         annotations:
           summary: 'No rollup instance holds a partition.'
           runbook: docs/runbook.md#tandemrollupstopped

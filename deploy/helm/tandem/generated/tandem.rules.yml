@@ -219,9 +219,12 @@ groups:
       # Where Tandem evaluates alerting rules, its built-in alert of this name pages instead.
       - alert: TandemClusterSilent
         expr: |
-          time() - max by (cluster, namespace, job, user, exported_cluster) (
-            tandem_ha_tracker_elected_replica_timestamp_seconds
-          ) > 180
+          (
+            time() - max by (cluster, namespace, job, user, exported_cluster) (
+              tandem_ha_tracker_elected_replica_timestamp_seconds
+            ) > 180
+            or max by (cluster, namespace, job, user, exported_cluster) (tandem_dedup_cluster_silent_seconds) > 180
+          )
           unless on (cluster, namespace, user, exported_cluster) tandem_rollup_silent_cluster_covered > 0
         for: 2m
         labels: { severity: critical }
@@ -336,7 +339,7 @@ groups:
               and sum by (cluster, namespace, job) (tandem_rollup_claimed_partitions) > 0
             ) + 300
         for: 5m
-        labels: { severity: warning }
+        labels: { severity: critical }
         annotations:
           summary: 'No rollup instance holds a partition.'
           runbook: docs/runbook.md#tandemrollupstopped
