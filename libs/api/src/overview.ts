@@ -41,7 +41,18 @@ export interface Overview {
   readonly firstSteps: FirstSteps | null;
 }
 
+/** The answer to whether samples were lost in the last 24 hours. */
+export interface Losses {
+  readonly answer: string;
+  /** One for each cause. */
+  readonly findings: readonly Finding[];
+  /** What the answer does not cover. */
+  readonly limits: readonly string[];
+}
+
 export interface OverviewViews {
   /** The verdict, the findings, and the rate and age of each arrow. `tandem top --json` prints the same. */
   readonly overview: View<Overview>;
+  /** The samples that were lost in the last 24 hours, by cause, as in `tandem doctor`. */
+  readonly losses: View<Losses>;
 }

@@ -7,5 +7,6 @@ export { createForward } from './forward.ts';
 export { FORWARD_METRICS } from './metrics.ts';
 export { type BookSending, sendingSchedule } from './queue/rate-limit.ts';
 export { likelyPaths, recognize } from './stores/answers.ts';
+export { IS_TAKEN, MAYBE_REPEAT } from './stores/repeats.ts';
 export { wrongPathOf } from './stores/wrong-paths.ts';
 export { type ForwardSettings } from './target-forwarder.ts';

@@ -20,6 +20,7 @@ import type { RoundGate } from './queue/round-gate.ts';
 import { RoundSender, type RoundSenderOptions } from './queue/round-sender.ts';
 import { Wakeup } from './queue/wakeup.ts';
 import { headersToKeep, type PartsOf } from './routing/parts.ts';
+import { MAYBE_REPEAT } from './stores/repeats.ts';
 import type { Rejected } from './verdict.ts';
 
 /** Limits forwarding to a part of a partition. */
@@ -191,7 +192,7 @@ export class PartitionForwarder {
     });
     if (claim.signal.aborted) return;
     const rejected = round.rejected();
-    const outputs = rejected.map((each) => this.#rejectOutput(each));
+    const outputs = rejected.map((each) => this.#rejectOutput(each, round.mayBeRepeated(each.record)));
     await this.#commit(this.#position, outputs);
     for (const each of rejected) observer.rejected(each);
     for (const dropped of round.dropped) observer.dropped(dropped);
@@ -199,16 +200,18 @@ export class PartitionForwarder {
     this.#room.wake();
   }
 
-  #rejectOutput({ record, reason, detail, isPartial }: Rejected): OutgoingRecord {
-    const { claim, id, target, aside, settings } = this.#options;
+  #rejectOutput({ record, reason, detail, isPartial, isTaken }: Rejected, mayBeRepeated: boolean): OutgoingRecord {
+    const { claim, id, target, aside, selection, settings } = this.#options;
     const { topic, partition } = claim;
     const source = { sourceTopic: topic, sourcePartition: partition, sourceOffset: record.offset };
     const maxBytes = !isPartial || aside.mayCopy(record.value?.length ?? 0) ? settings.maxRecordBytes : 0;
     const headers = headersToKeep(record.headers, target.tenancy.routing, reason === 'refused');
     const tenant = reason === 'refused' ? record.headers[HEADER.targetTenant] : undefined;
     const whose = tenant === undefined ? '' : ` (tenant ${tenant})`;
+    // A replay or a retry has an end, and sends what the target is thought to lack.
+    const doubt = isTaken === true && mayBeRepeated && selection.until === undefined ? MAYBE_REPEAT : '';
     const reject = rejectRecord.encode(
-      { ...record, ...source, headers, by: `forward/${id}`, reason, detail: detail + whose },
+      { ...record, ...source, headers, by: `forward/${id}`, reason, detail: doubt + detail + whose },
       maxBytes,
     );
     return { topic: settings.topics.rejects, partition, key: new TextEncoder().encode(topic), ...reject };

@@ -38,6 +38,8 @@ export interface Rejected {
   readonly unconfirmed: number;
   /** Whether the target has kept a part of the record, without saying which. */
   readonly isPartial: boolean;
+  /** Whether the target's only complaint is that it has samples of that time or later. */
+  readonly isTaken?: boolean;
 }
 
 /** The meaning of a target's response to a request. */

@@ -61,6 +61,7 @@ describeWith('a gap that dedup was told not to fill, beside a target that differ
     expect([audit.exit.code, doctor.exit.code]).toEqual([1, 1]);
     expect(audit.output).toMatch(/"series": 3,.*"kind": "gap",\s+"series": "load\{/su);
     expect(doctor.output).toMatch(/^FAILING +audit: 1 fault in 1 of 1 cluster .*\n.*anonymous\/prod has had gaps/mu);
+    expect(doctor.output).toMatch(/^warning +losses: Samples were lost.*The audit found 1 fault in anonymous\/prod/msu);
   });
 
   test('is in the metric that the shipped alert reads', async () => {
@@ -74,6 +75,7 @@ describeWith('a gap that dedup was told not to fill, beside a target that differ
     try {
       await browser.open('#/');
       await page.getByText('has had gaps').first().waitFor();
+      await page.getByText('The audit found 1 fault in anonymous/prod').waitFor();
       await browser.open('#/pairs/anonymous/prod');
       await page.getByText(/1 fault in what was checked: all series for .* of the last 24 h/u).waitFor();
       await page.getByText(/differ by replica.*job="self", instance="localhost:9090"/u).waitFor();

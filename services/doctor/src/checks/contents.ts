@@ -5,6 +5,7 @@ import { embeddedDriverOf } from '@tandem/admin/log/embedded';
 import type { Finding } from '@tandem/api/common';
 import { formatSeconds, plural } from '@tandem/api/format';
 import type { Pair } from '@tandem/api/pairs';
+import { openRejectsOf } from '@tandem/forward/admin';
 import type { LogUsage } from '@tandem/log/embedded';
 import { haTopics, PairsReader, type PairsSnapshot } from '@tandem/pairs';
 
@@ -19,6 +20,7 @@ import { examineDisk } from '../findings/stores.ts';
 import { targetNames } from '../findings/targets.ts';
 import type { DoctorContext, OpenLog } from '../installation.ts';
 import { type ConsumerLag, measureLag } from '../lag/measure-lag.ts';
+import { lossesReader } from '../losses/read-losses.ts';
 import { servesAlertsOnly } from './alerts-only.ts';
 import { type Check, inWords, type Outcome, runCheck } from './check.ts';
 import { measureClock } from './clock.ts';
@@ -35,6 +37,7 @@ interface Seen extends Pick<Located, 'signOfLife'> {
   readonly offsetMs: number | undefined;
   /** Whether the disk of the embedded log is too full or read-only. */
   readonly refusesWrites: boolean;
+  readonly timeoutMs: number;
 }
 
 /** By name, in the order in which they are printed. */
@@ -50,6 +53,7 @@ export const CHECKS: Readonly<Record<string, (seen: Seen) => Promise<Outcome>>> 
   senders: async ({ pairs }) => judgeSenders(await pairs),
   audit: async ({ context, pairs }) => judgeAudit(context.config(), await pairs),
   samples: async ({ facts }) => judgeSamples(await facts),
+  losses: checkLosses,
 };
 
 export async function checkContents(
@@ -77,7 +81,7 @@ export async function checkContents(
       instances: () => instances,
     }).read();
     const facts = instances.then((reports) => reportedFacts(config, reports));
-    const seen = { context, facts, pairs, offsetMs, signOfLife, refusesWrites };
+    const seen = { context, facts, pairs, offsetMs, signOfLife, refusesWrites, timeoutMs };
     const checks =
       driver === undefined ? CHECKS : { space: async () => judgeSpace(await facts, driver.usage()), ...CHECKS };
     // If the reports cannot be read, the check of the instances says so.
@@ -86,6 +90,13 @@ export async function checkContents(
     return [...(await Promise.all(running)), ...(await advice)];
   };
   return withContext(installation, open, checkAll, now);
+}
+
+async function checkLosses({ context, pairs, timeoutMs }: Seen): Promise<Outcome> {
+  // It answers with what it has, before the check's own time is over.
+  const sources = { pairs: () => pairs, rejects: openRejectsOf(context), timeoutMs: Math.ceil(timeoutMs * 0.8) };
+  const { answer, findings, limits } = await lossesReader(context, sources)();
+  return { summary: [answer, ...limits].join(' '), findings };
 }
 
 export function judgeSpace({ config, instances }: Facts, usage: LogUsage): Outcome {

@@ -1,4 +1,4 @@
-import type { Configuration, RejectRow } from '@tandem/api/system';
+import type { Configuration, Rejects } from '@tandem/api/system';
 import type { ServerSecurity } from '@tandem/runtime/server';
 
 import type { DoctorContext, Installation } from '../installation.ts';
@@ -12,7 +12,7 @@ export interface ConsoleContext extends DoctorContext {
   /** The version and the commit. */
   readonly build: string;
   /** Returns the rejects that have not been sent again, newest first. */
-  readonly openRejects: () => Promise<{ readonly rejects: readonly RejectRow[] }>;
+  readonly openRejects: () => Promise<Omit<Rejects, 'total'>>;
   /** Decides who may use a route, if the server has users or tenant credentials. */
   readonly security?: Pick<ServerSecurity, 'admit'> | undefined;
 }

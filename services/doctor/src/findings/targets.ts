@@ -1,7 +1,7 @@
 // What is wrong with a target, beyond its rate and lag.
 import type { Finding } from '@tandem/api/common';
 import { plural } from '@tandem/api/format';
-import { ageLimitOf, mergedTenants, type TargetConfig, tenancyOf, wrongPathOf } from '@tandem/forward';
+import { ageLimitOf, IS_TAKEN, mergedTenants, type TargetConfig, tenancyOf, wrongPathOf } from '@tandem/forward';
 
 import type { MetricName } from '../reported-metrics.ts';
 import { type Facts, grew, listed, seriesOf } from './facts.ts';
@@ -151,8 +151,6 @@ const DROPS: ReadonlyMap<string, readonly [string, string]> = new Map([
   ],
 ]);
 
-/** How Prometheus, Mimir, Cortex and Thanos say that a series already has a sample at that time or after it. */
-const IS_TAKEN = /out.of.order sample|sample.out.of.order|duplicate sample|duplicate.timestamp/u;
 const SECOND_WRITER =
   ' The store already has newer or other samples of these series. If that goes on, something else writes them too, such as a second Tandem with a log of its own, or a replica directly.';
 

@@ -71,12 +71,18 @@ export class Delivery {
   /** New samples that the target has accepted since the first failure. */
   #passed: Body | undefined;
   #firstFailedAtMs = Infinity;
+  #mayHaveRepeated = false;
   #pause = { atMs: 0, forMs: 0 };
 
   constructor(tenant: string | undefined, unsent: Unsent, options: DeliveryOptions) {
     this.tenant = tenant;
     this.#unsent = unsent;
     this.#options = options;
+  }
+
+  /** Whether an attempt has failed that the target may have stored all the same. */
+  get mayHaveRepeated(): boolean {
+    return this.#mayHaveRepeated;
   }
 
   get hadRetries(): boolean {
@@ -102,7 +108,8 @@ export class Delivery {
         const verdict = await this.#verdictOf(request, outcome);
         if (verdict.kind === 'accepted') return attempt === 0 ? 'accepted' : 'accepted-late';
         if (verdict.kind !== 'retry') return verdict;
-        const { reason, message, retryAfterMs = 0 } = verdict.attempt;
+        const { reason, message, retryAfterMs = 0, isUnsent = false } = verdict.attempt;
+        this.#mayHaveRepeated ||= !isUnsent;
         // Known words and a `Retry-After` are taken at their word.
         const status = verdict.isKnown || retryAfterMs > 0 ? undefined : verdict.attempt.status;
         const failure: RequestFailure = {

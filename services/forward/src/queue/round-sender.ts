@@ -112,6 +112,8 @@ export class RoundSender {
     await concurrently(shards, max, (shard) => send(shard, width));
     await concurrently(metadata, max, (piece) => send([piece], 1));
     round.hadRetries = [...deliveries.values()].some(({ hadRetries }) => hadRetries);
+    round.mayBeRepeated = (record) =>
+      mayBeRepeated(record) || deliveries.get(this.#tenantOf(record))?.mayHaveRepeated === true;
     return round;
   }
 

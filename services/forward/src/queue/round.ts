@@ -3,6 +3,7 @@ import type { Protocol } from '@tandem/remote-write';
 
 import type { Body, Prepared, Preparer } from '../prepare/preparer.ts';
 import { joinParts } from '../routing/parts.ts';
+import { IS_TAKEN } from '../stores/repeats.ts';
 import type { Rejected, Shortfall } from '../verdict.ts';
 import { groupsOf, hashesOf } from './divide.ts';
 import { asRecord, join, type Piece, sizeOf } from './piece.ts';
@@ -17,6 +18,8 @@ interface Refused extends Piece, Omit<Shortfall, 'stored'> {
 export class Round {
   readonly dropped: Prepared['dropped'][] = [];
   hadRetries = false;
+  /** Whether the target may have got a record before, from an earlier owner or in an attempt that failed. */
+  mayBeRepeated: (record: LogRecord) => boolean = () => false;
   readonly #preparer: Preparer;
   readonly #inherited: Progress;
   readonly #records: SharedRecord[] = [];
@@ -173,5 +176,6 @@ function rejectedAs(record: LogRecord, pieces: readonly Refused[]): Rejected {
     samples: pieces.reduce((sum, { missing }) => sum + missing, 0),
     unconfirmed: pieces.reduce((sum, { unconfirmed }) => sum + unconfirmed, 0),
     isPartial: false,
+    isTaken: pieces.every((piece) => IS_TAKEN.test(piece.detail)),
   };
 }

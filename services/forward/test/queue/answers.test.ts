@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { decodeDedupedHeaders } from '@tandem/records';
 import type { WriteOutcome } from '@tandem/remote-write/client';
 
+import { MAYBE_REPEAT } from '../../src/stores/repeats.ts';
 import { pass, Rig, samplesOfReject, scrape, sorted, useFakeClock, V2 } from './rig.ts';
 import { FAILED, refusal, type Sample } from './store.ts';
 
@@ -162,11 +163,38 @@ describe('400', () => {
     rig.crash();
     const next = new Rig();
     next.records.push(...rig.records);
-    next.store.answer = (request) => rig.store.write(request);
+    next.store.answer = (request) => {
+      const outcome = rig.store.write(request);
+      return outcome.outcome === 'refused' ? { ...outcome, message: outcome.text ?? '' } : outcome;
+    };
     expect(rig.store.latest.size).toBeGreaterThan(100);
     expect(rig.store.latest.size).toBeLessThan(400);
-    await next.drain();
+    void next.start();
+    await pass(10_000);
+    next.crash();
     expect(rig.store.samples).toHaveLength(4000);
+    expect(new Set(next.rejects.map(({ detail }) => detail.startsWith(MAYBE_REPEAT)))).toEqual(new Set([true]));
+  });
+
+  it.each([
+    ['out of order sample', 1, true],
+    ['out of order sample', 0, false],
+    ['out of bounds', 1, false],
+  ])('takes "%s" after %i failed attempts for a possible repeat: %s', async (text, failures, isMarked) => {
+    const rig = new Rig();
+    rig.append(scrape(1, 0));
+    void rig.start();
+    await pass(10_000);
+    rig.store.script(...Array<WriteOutcome>(failures).fill(FAILED), {
+      outcome: 'refused',
+      status: 400,
+      text,
+      message: text,
+    });
+    rig.append(scrape(1, 1));
+    await pass(10_000);
+    rig.crash();
+    expect(rig.rejects.map(({ detail }) => detail.startsWith(MAYBE_REPEAT))).toEqual([isMarked]);
   });
 });
 

@@ -27,10 +27,29 @@ export function OverviewPage(): JSX.Element {
             )}
             {overview.firstSteps !== null && <ConnectPair {...overview.firstSteps} />}
             <Tiles {...overview} />
+            <LostSamples />
           </>
         )}
       </WhenLoaded>
     </Page>
+  );
+}
+
+function LostSamples(): JSX.Element {
+  const { result, error } = useView('losses', {});
+  return (
+    <Card title="Was anything lost?">
+      {result === undefined || error !== undefined ? (
+        <p class="muted">{error ?? 'Looking…'}</p>
+      ) : (
+        <>
+          <p>
+            <strong>{result.answer}</strong> <span class="muted">{result.limits.join(' ')}</span>
+          </p>
+          {result.findings.length > 0 && <Findings findings={result.findings} />}
+        </>
+      )}
+    </Card>
   );
 }
 

@@ -1,6 +1,7 @@
 import { atOnce } from '@tandem/admin/console/at-once';
 import { limitedLog } from '@tandem/admin/console/limited-log';
 import { fromLog, sharedRead } from '@tandem/admin/console/shared-read';
+import type { AdminContext } from '@tandem/admin/context';
 import { Refused } from '@tandem/admin/refused';
 import type { RejectDetails, Rejects } from '@tandem/api/system';
 import type { RecordReader } from '@tandem/log';
@@ -20,7 +21,7 @@ const FIND_MS = 30_000;
 /** Each search reads a partition of the topic twice, and decodes a whole request. */
 const MAX_SEARCHES = 2;
 
-export function openRejectsOf(context: ForwardContext): () => Promise<Omit<Rejects, 'total'>> {
+export function openRejectsOf(context: Pick<AdminContext, 'log' | 'config'>): () => Promise<Omit<Rejects, 'total'>> {
   const open = new OpenRejects(context.log, rejectsTopic(context.config()));
   const read = sharedRead(0, async () => {
     const { rejects, isComplete } = await open.read(AbortSignal.timeout(STEP_MS));

@@ -1,0 +1,162 @@
+// The losses that only the counters of the running instances show.
+import type { Instance, InstanceSeries } from '@tandem/admin/status/instances';
+import { plural } from '@tandem/api/format';
+
+import { listed, seriesOf } from '../findings/facts.ts';
+import { isDeniedWrite, isLogError, isRetried } from '../findings/metrics.ts';
+import { RAISE_RETENTION } from '../findings/targets.ts';
+import type { MetricName } from '../reported-metrics.ts';
+import { DAY_MS, LOSING_DROPS, type Loss, sumOf } from './loss.ts';
+
+/** The reasons that another line of the answer has. */
+interface ToldReasons {
+  readonly ledger: ReadonlySet<string>;
+  readonly ingest: ReadonlySet<string>;
+}
+
+interface Counter {
+  readonly metric: MetricName;
+  readonly when?: (series: InstanceSeries, told: ToldReasons) => boolean;
+  readonly unit: readonly [one: string, many?: string];
+  /** Receives the count with its unit, and a function that lists the values of a label. */
+  readonly what: (count: string, list: (label: string) => string) => string;
+  readonly remedy: string;
+  readonly isUnsure?: boolean;
+}
+
+const reasonOf = ({ labels }: InstanceSeries): string => labels['reason'] ?? '';
+const isThrottled = (series: InstanceSeries): boolean =>
+  ['rate-limited', 'too-many-tenants'].includes(reasonOf(series));
+
+/** The configuration asks for these. */
+const FILTERED = ['relabeled', 'other-tenant', 'native-histograms-disabled', 'aggregated'];
+/** These are among the rejects, until they have been sent again. */
+const REJECTED = ['refused', 'invalid-tenant', 'tenant-limit', 'unreadable'];
+
+const SEE_SENDER = 'The sender’s log has Tandem’s answer. In a pair, the other replica may have filled in.';
+const KEEP_LONGER = `Each record is a request’s samples. To bridge a longer outage, raise ${RAISE_RETENTION}.`;
+
+const COUNTERS: readonly Counter[] = [
+  {
+    metric: 'tandem_http_misdirected_writes_total',
+    unit: ['write'],
+    what: (count) => `${count} went to a wrong path or service`,
+    remedy: SEE_SENDER,
+  },
+  {
+    metric: 'tandem_http_requests_not_admitted_total',
+    when: isDeniedWrite,
+    unit: ['write'],
+    what: (count, list) => `Access was denied to ${count} (${list('status')})`,
+    remedy: SEE_SENDER,
+  },
+  {
+    metric: 'tandem_ingest_refused_requests_total',
+    when: (series, { ingest }) =>
+      !isLogError(series) && !isRetried(series) && !isThrottled(series) && !ingest.has(reasonOf(series)),
+    unit: ['request'],
+    what: (count, list) => `Ingest refused ${count} (${list('reason')})`,
+    remedy: SEE_SENDER,
+  },
+  {
+    metric: 'tandem_ingest_refused_requests_total',
+    when: isThrottled,
+    unit: ['request'],
+    what: (count, list) => `Ingest answered ${count} with 429 (${list('reason')})`,
+    remedy: 'Prometheus sends them again only with retry_on_http_429.',
+    isUnsure: true,
+  },
+  {
+    metric: 'tandem_ingest_dropped_samples_total',
+    when: (series, { ledger }) => !ledger.has(reasonOf(series)),
+    unit: ['sample'],
+    what: (count, list) => `Ingest dropped ${count} (${list('reason')})`,
+    remedy: SEE_SENDER,
+  },
+  {
+    // The ledger is written only once a minute.
+    metric: 'tandem_dedup_dropped_samples_total',
+    when: (series, { ledger, ingest }) =>
+      LOSING_DROPS.includes(reasonOf(series)) && !ledger.has(reasonOf(series)) && !ingest.has(reasonOf(series)),
+    unit: ['sample'],
+    what: (count, list) => `Dedup dropped ${count} (${list('reason')})`,
+    remedy: '"tandem ha ledger CLUSTER" has a cluster’s counts.',
+  },
+  {
+    metric: 'tandem_dedup_unmerged_samples_total',
+    unit: ['sample'],
+    what: (count) => `Dedup was over its memory budget, and filled no gaps before ${count}`,
+    remedy: 'Its log names the cluster.',
+    isUnsure: true,
+  },
+  {
+    metric: 'tandem_dedup_taken_back_samples_total',
+    unit: ['sample'],
+    what: (count) => `Dedup left out ${count} from a clock that was ahead`,
+    remedy: 'Keep the clocks of the senders and of Tandem in step.',
+  },
+  {
+    metric: 'tandem_dedup_lost_to_retention_records_total',
+    unit: ['record'],
+    what: (count) => `Retention or damage removed up to ${count} that dedup had not read`,
+    remedy: KEEP_LONGER,
+  },
+  {
+    metric: 'tandem_rollup_lost_to_retention_records_total',
+    unit: ['record'],
+    what: (count) => `Retention or damage removed up to ${count} that the rules had not read`,
+    remedy: KEEP_LONGER,
+  },
+  {
+    metric: 'tandem_forward_lost_to_retention_records_total',
+    unit: ['record'],
+    what: (count, list) => `Retention or damage removed up to ${count} that had not reached ${list('target')}`,
+    remedy: KEEP_LONGER,
+  },
+  {
+    metric: 'tandem_forward_dropped_samples_total',
+    when: (series) => ![...FILTERED, ...REJECTED].includes(reasonOf(series)),
+    unit: ['sample'],
+    what: (count, list) => `Forward left out ${count} for ${list('target')} (${list('reason')})`,
+    remedy: '"tandem replay" sends again what the log still has.',
+  },
+  {
+    metric: 'tandem_log_damaged_batches_total',
+    unit: ['damaged batch', 'damaged batches'],
+    what: (count) => `Readers skipped ${count} in Kafka`,
+    remedy: 'Their log names the topic and the offsets.',
+  },
+  {
+    metric: 'tandem_log_replaced_topics_total',
+    unit: ['topic'],
+    what: () => 'A topic was deleted with all that it held',
+    remedy: 'Tandem’s log names it.',
+  },
+];
+
+/** @param ledger the reasons for which the ledger has losses */
+export function countedLosses(instances: readonly Instance[], ledger: ReadonlySet<string>): readonly Loss[] {
+  const grown = (metric: MetricName): InstanceSeries[] =>
+    seriesOf(instances, metric).filter(({ quietMs }) => quietMs < DAY_MS);
+  const told = { ledger, ingest: new Set(grown('tandem_ingest_dropped_samples_total').map(reasonOf)) };
+  return COUNTERS.flatMap(({ metric, when, unit, what, remedy, isUnsure = false }) => {
+    const found = grown(metric).filter((series) => when?.(series, told) ?? true);
+    if (found.length === 0) return [];
+    const count = plural(
+      sumOf(found, ({ value }) => value),
+      ...unit,
+    );
+    const list = (label: string): string => listed(found.map(({ labels }) => labels[label] ?? ''));
+    const span = found.some(({ instance }) => uptimeMsOf(instance) > DAY_MS) ? ' since Tandem started' : '';
+    return {
+      what: what(count, list) + span,
+      agoMs: Math.min(...found.map(({ quietMs }) => quietMs)),
+      remedy,
+      isUnsure,
+    };
+  });
+}
+
+export function uptimeMsOf({ report }: Instance): number {
+  return report.sentAtMs - report.startedAtMs;
+}
