@@ -188,6 +188,26 @@ test('a long window has no result until it lacks nothing, also after a restart',
   expect(gapsIn(/shop/u)).not.toContain(120);
 });
 
+test.each([
+  { minutes: 30, restartAt: 40, isPerCluster: false },
+  { minutes: 100, restartAt: 40, isPerCluster: true },
+  { minutes: 100, restartAt: 100, isPerCluster: false },
+])('a subquery has no result while it lacks a step: %j', async ({ minutes, restartAt, isPerCluster }) => {
+  await start({ steps: `sum_over_time(count(${BY_PATH})[${minutes}m:1m])` }, isPerCluster);
+  await send(0, 15);
+  await send(16, 17, ORDERS);
+  await send(18, restartAt);
+  await restart();
+  await send(restartAt + 1, minutes + 14);
+  expectNothingWrong();
+  await expectNamed('steps');
+  await send(minutes + 15, minutes + 26);
+  await expectNamed();
+  expectNothingWrong();
+  expect(gapsIn(/calm/u)).toEqual([]);
+  expect(gapsIn(/steps/u)).not.toContain(minutes + 22);
+});
+
 test('the past of a new long window is not read beyond the budget, and the other rules go on', async () => {
   await start({ total: 'sum(requests)' });
   await send(0, 2);

@@ -8,6 +8,8 @@ import { ByteWriter } from '../parts/bytes.ts';
 import { writeChunk } from '../parts/chunk.ts';
 import { encodeName, nameToText, type PartSeries } from '../parts/part-series.ts';
 import type { Leaf } from '../plan/program.ts';
+import { isSubqueryMetric } from '../plan/subqueries.ts';
+import type { FailedStep } from './failed-steps.ts';
 import type { Shortages } from './shortages.ts';
 
 /** The labels of such a series, which are stored. It has no others, so no selector matches it. */
@@ -52,6 +54,16 @@ export class Holes {
     this.#holes.push({ ...cause, selector, toMs: Infinity });
   }
 
+  /** Holds back the readers of a subquery. If its step of 12:00 has failed, a range of an hour is whole from 13:00. */
+  lackStep({ metric, timeMs, cluster, label }: FailedStep): void {
+    if (!isSubqueryMetric(metric)) return;
+    for (const leaf of this.#leaves().filter(({ program }) => program.metric === metric)) {
+      this.#shortages.lack({ leaf, cluster, label }, timeMs + leaf.program.rangeMs + leaf.program.offsetMs);
+      if (leaf.long !== undefined)
+        this.#holes.push({ selector: selectorOf(leaf), cluster, label, fromMs: timeMs, toMs: timeMs });
+    }
+  }
+
   /** Ends the holes whose series are taken again. */
   close(refusedUntilMs: number): void {
     for (const hole of this.#holes.filter(({ toMs }) => toMs === Infinity)) {
@@ -69,6 +81,7 @@ export class Holes {
   /** Returns the series that mark a span. Each has a sample, or summaries would leave it out. */
   seriesIn(tenant: string, span: TimeRange): readonly PartSeries[] {
     const inSpan = this.#holes.filter(({ fromMs, toMs }) => fromMs <= span.toMs && toMs > span.fromMs);
+    inSpan.sort((a, b) => Math.min(a.toMs, span.toMs) - Math.min(b.toMs, span.toMs));
     const latest = new Map(inSpan.map((hole) => [`${hole.selector} ${hole.cluster}`, hole]));
     return Array.from(latest.values(), (hole) => {
       const toMs = Math.min(hole.toMs, span.toMs);

@@ -21,6 +21,7 @@ import type { Clusters, Inputs, Leaf, Origins } from '../plan/program.ts';
 import { isAlerting, isRecordedAs, recordElements, storable } from '../plan/rule.ts';
 import { overLimitProblem } from '../plan/tenant-leaves.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
+import { seriesOfFailedStep } from './failed-steps.ts';
 import type { TenantHistory } from './recorded-history.ts';
 import { failuresIn, type RuleFailure } from './rule-failures.ts';
 import { hasViews, indexOfFailures, viewReader } from './views.ts';
@@ -97,7 +98,12 @@ export function evaluateRules(
   context: EvaluationContext,
 ): TickOutcome {
   const { timeMs, history, provisional = history, lastOf } = context;
-  const inputsFor = inputsOfRules(planned, partials, context);
+  const marked = failuresIn(planned, partials.get(indexOfFailures(planned)) ?? []);
+  const failuresOf = (rule: PlannedRule): readonly RuleFailure[] => [
+    ...(marked.get(rule) ?? []),
+    ...(context.failuresOf?.(rule) ?? []),
+  ];
+  const inputsFor = inputsOfRules(planned, partials, { ...context, failuresOf });
   const withRules = isEvaluation(planned, timeMs);
   const outcomes: RuleOutcome[] = [];
   const steps: TickOutcome['steps'][number][] = [];
@@ -106,6 +112,11 @@ export function evaluateRules(
       const outcome = evaluateRule(subquery, inputsFor(subquery), 0);
       if (outcome.ok) provisional?.add(timeMs, outcome.elements);
       steps.push({ of: rule, outcome });
+      // The history's own failures leave no such series, or a rule that reads itself would fail for ever.
+      const failed = context.isPrimary ? seriesOfFailedStep(subquery.rule.record, timeMs, failuresOf(subquery)) : [];
+      if (failed.length === 0) continue;
+      provisional?.add(timeMs, failed);
+      steps.push({ of: rule, outcome: { ok: true, elements: failed } });
     }
     if (!withRules) continue;
     const last = lastOf?.(index) ?? NOTHING_RECORDED;
@@ -219,13 +230,11 @@ function inputsOfRules(
   };
   const inputsFor = (rule: PlannedRule): Inputs =>
     isAlerting(rule.rule) ? { ...ofAlerts, origins: () => originsOf(rule) } : inputs;
-  const marked = failuresIn(planned, partials.get(indexOfFailures(planned)) ?? []);
   const failuresOf = (rule: PlannedRule): readonly RuleFailure[] => {
     const limited = group.maxSeries === undefined ? [] : (rule.leaves ?? []);
     const overLimit = limited.flatMap((leaf) => overLimitProblem(leaf, all.ofStream(leaf)) ?? []);
     return [
       ...overLimit.map((problem) => ({ cluster: undefined, problem })),
-      ...(marked.get(rule) ?? []),
       ...(context.failuresOf?.(rule) ?? []),
       ...(history?.failuresOf(rule, timeMs) ?? []),
     ];

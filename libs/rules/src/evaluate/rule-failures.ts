@@ -9,14 +9,18 @@ import type { PlannedGroup, PlannedRule } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
 import { isAlerting } from '../plan/rule.ts';
 import { isLong, type RuleReads, windowsOf } from '../plan/rule-reads.ts';
+import { isSubqueryMetric } from '../plan/subqueries.ts';
 import type { Shortage, Shortages } from './shortages.ts';
 
 const PROBLEM = '__tandem_problem__';
+const CAUSE = { cluster: '__tandem_problem_cluster__', label: '__tandem_problem_label__' };
 
 export interface RuleFailure {
   /** Without it, the rule fails in all clusters. */
   readonly cluster: string | undefined;
   readonly problem: string;
+  /** It is set if the problem is a lack of memory. */
+  readonly cause?: Pick<Shortage, 'cluster' | 'label'>;
 }
 
 /** For each leaf id, the time for which a rule still depends on what that leaf has lacked, in ms. */
@@ -48,7 +52,7 @@ export class RuleFailures {
   of(rule: PlannedRule, shortages: Shortages, timeMs: number): readonly RuleFailure[] {
     return this.causesOf(rule, shortages, timeMs).map((shortage) => {
       const isApart = shortage.leaf.perCluster !== undefined && this.#groupOf.get(rule)?.group.perCluster !== undefined;
-      return { cluster: isApart ? shortage.cluster : undefined, problem: problemOf(shortage) };
+      return { cluster: isApart ? shortage.cluster : undefined, problem: problemOf(shortage), cause: shortage };
     });
   }
 
@@ -75,7 +79,7 @@ export class RuleFailures {
     // A cycle of rules ends here.
     this.#dependences.set(rule, own);
     for (const window of rule.reads === undefined ? [] : windowsOf(rule.reads)) {
-      // A window of days must not be without results for as long.
+      // A window of days reads a rule's results with their gap, as Prometheus would. A subquery marks its own gaps.
       const reachMs = isLong(window) ? UNSEALED_MS : window.reachMs;
       for (const source of window.sources) {
         const writer = this.#writerOf(source);
@@ -121,7 +125,9 @@ export function failuresIn(
   for (const { labels, partial } of marks) {
     const rule = rules[partial.numbers[0] ?? NaN];
     const cluster = partial.numbers[1] === 1 ? undefined : labelValue(labels, CLUSTER);
-    if (rule !== undefined) entryOf(failures, rule, () => []).push({ cluster, problem: labelValue(labels, PROBLEM) });
+    const cause = { cluster: labelValue(labels, CAUSE.cluster), label: labelValue(labels, CAUSE.label) };
+    if (rule !== undefined)
+      entryOf(failures, rule, () => []).push({ cluster, problem: labelValue(labels, PROBLEM), cause });
   }
   return failures;
 }
@@ -131,10 +137,15 @@ export function clustersIn(marks: readonly GroupPartial[]): ReadonlySet<string> 
   return new Set(marks.map(({ labels }) => labelValue(labels, CLUSTER)));
 }
 
-function markOf({ cluster, problem }: RuleFailure, place: number): GroupPartial {
+function markOf({ cluster, problem, cause }: RuleFailure, place: number): GroupPartial {
   const lane = cluster === undefined || cluster === '' ? [] : [{ name: CLUSTER, value: cluster }];
   const numbers = [place, Number(cluster === undefined)];
-  return { labels: [...lane, { name: PROBLEM, value: problem }], partial: { numbers } };
+  const about = [
+    { name: PROBLEM, value: problem },
+    { name: CAUSE.cluster, value: cause?.cluster ?? '' },
+    { name: CAUSE.label, value: cause?.label ?? '' },
+  ].filter(({ value }) => value !== '');
+  return { labels: [...lane, ...about], partial: { numbers } };
 }
 
 function withSubqueries({ rules }: PlannedGroup): readonly PlannedRule[] {
@@ -148,7 +159,8 @@ export function blameOf(label: string): string {
 
 function problemOf({ leaf, cluster, label, wholeFromMs }: Shortage): string {
   const place = cluster === '' ? '' : ` in cluster ${JSON.stringify(cluster)}`;
-  const series = `the series of ${leaf.program.metric ?? 'a selector'}${place}`;
+  const { metric = 'a selector' } = leaf.program;
+  const series = `the series of ${isSubqueryMetric(metric) ? 'a subquery' : metric}${place}`;
   const end =
     leaf.long !== undefined && wholeFromMs < Infinity
       ? `, which is not before ${new Date(wholeFromMs).toISOString()}`

@@ -22,6 +22,7 @@ import { type ClusterLabels, type Leaf, windowInMemoryOf } from '../plan/program
 import { isFor } from '../plan/rule.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { ActiveClusters } from './active-clusters.ts';
+import { failedStepOf } from './failed-steps.ts';
 import { Holes } from './holes.ts';
 import { LeafIndex } from './leaf-index.ts';
 import { LeafLists } from './leaf-lists.ts';
@@ -214,6 +215,8 @@ export class SourceStage {
    */
   open(high: number, low: number, labels: readonly Label[], cluster = '', sender = cluster): number {
     this.#reportGrowth();
+    const failedStep = failedStepOf(labels);
+    if (failedStep !== undefined) this.holes.lackStep(failedStep);
     const known = this.#ids.get(high, low) ?? UNSELECTED;
     const joined = this.#lists.holding(known);
     const selecting = this.#index
