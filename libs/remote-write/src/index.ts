@@ -21,6 +21,7 @@ export {
 } from './snappy/snappy.ts';
 export { MAX_TEXT_BYTES } from './operations/long-texts.ts';
 export { decompressBlockOrStream } from './snappy/stream.ts';
+export { toCompact } from './compact/compact.ts';
 export {
   compressAs,
   decompress,

@@ -17,7 +17,7 @@ interface Memory {
 /** The exports of `wasm/module.as`. */
 interface Exports {
   packedRoom(length: number): number;
-  pack(length: number, to: number): number;
+  pack(length: number, labelSize: number, to: number): number;
   unpack(size: number, to: number, length: number): void;
 }
 
@@ -49,20 +49,27 @@ export function maxPackedBytes(length: number): number {
 /**
  * Sorts a request into columns, and lends them to `use` in order. The first begins with the sizes of all.
  *
+ * @param omitted the protobuf field of a label that the series lose, or no bytes
+ * @param use also gets the length of the request that the columns hold
  * @throws {RangeError} if there is no memory
  */
-export function withColumns<T>(data: Uint8Array, use: (columns: readonly Uint8Array[]) => T): T {
+export function withColumns<T>(
+  data: Uint8Array,
+  omitted: Uint8Array,
+  use: (columns: readonly Uint8Array[], length: number) => T,
+): T {
   const instance = take();
-  const to = DATA + data.length + SLACK;
+  const to = DATA + data.length + omitted.length + SLACK;
   const bytes = load(instance, data, to + instance.exports.packedRoom(data.length));
-  instance.exports.pack(data.length, to);
+  bytes.set(omitted, DATA + data.length);
+  const length = instance.exports.pack(data.length, omitted.length, to);
   const sizes = new DataView(bytes.buffer, to, HEADER);
   let end = to;
   const columns = Array.from({ length: COLUMNS }, (_, column) => {
     const size = sizes.getUint32(column * 4, true) + (column === 0 ? HEADER : 0);
     return bytes.subarray(end, (end += size));
   });
-  return whileLent(instance, data.length, () => use(columns));
+  return whileLent(instance, data.length, () => use(columns, length));
 }
 
 /** A request that has been restored. It is only valid while `lend` runs. */

@@ -1,9 +1,12 @@
 // This file packs a request into the log's compact encoding, and unpacks it. docs/reference/formats.md has the format.
+import type { Label } from '@tandem/prometheus/series';
 import { compressZstd, inflateZstd } from '@tandem/runtime/zstd';
 
 import { countPass } from '../passes.ts';
 import { failure, type Failure, NoMemoryError } from '../problem.ts';
+import { V1 } from '../protobuf/tags.ts';
 import { varintLength, writeVarint } from '../protobuf/varint.ts';
+import { Writer } from '../protobuf/writer.ts';
 import { declaredLength, type InflateResult } from '../snappy/snappy.ts';
 import { maxPackedBytes, restore, type Restored, withColumns } from './columns.ts';
 
@@ -27,18 +30,33 @@ export function isCompact(value: Uint8Array): boolean {
 /**
  * Encodes any bytes without loss, and a 1.0 request best. Returns `undefined` if they are too many.
  *
+ * @param omitted a label that the series of a 1.0 request lose. It stays where a sender has encoded it in an unusual way.
  * @throws {NoMemoryError}
  */
-export function toCompact(data: Uint8Array): Uint8Array | undefined {
+export function toCompact(data: Uint8Array, omitted?: Label): Uint8Array | undefined {
   if (data.length > MAX_REQUEST_BYTES) return undefined;
   countPass('compress');
-  const head = Buffer.alloc(varintLength(data.length) + 2);
-  head.set([MARKER, FORMAT], writeVarint(head, 0, data.length));
+  const field = omitted === undefined ? new Uint8Array() : fieldOf(omitted);
   try {
-    return Buffer.concat([head, ...withColumns(data, toFrames)]);
+    return withColumns(data, field, (columns, length) => Buffer.concat([headOf(length), ...toFrames(columns)]));
   } catch (error) {
     throw error instanceof RangeError ? new NoMemoryError(`cannot encode a body: ${error.message}`) : error;
   }
+}
+
+function fieldOf({ name, value }: Label): Uint8Array {
+  const label = new Writer();
+  label.text(V1.label.name, name);
+  label.text(V1.label.value, value);
+  const field = new Writer();
+  field.field(V1.series.label, label.view());
+  return field.view();
+}
+
+function headOf(length: number): Uint8Array {
+  const head = Buffer.alloc(varintLength(length) + 2);
+  head.set([MARKER, FORMAT], writeVarint(head, 0, length));
+  return head;
 }
 
 /** The columns lie one after another, and each has statistics of its own. */

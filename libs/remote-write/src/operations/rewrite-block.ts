@@ -26,7 +26,7 @@ const RECODED = 0x100000;
  *
  * With a `SampleIndexFilter`, a 1.0 request first loses the series of which nothing is kept.
  *
- * A compact value gives the same request in a compact value, which always takes the compressor.
+ * A compact value gives the same request in a compact value, which takes the compressor if anything changes.
  *
  * @param data the bytes that `inflate` lent for `block`; they may be overwritten
  */

@@ -13,6 +13,7 @@ import {
   encodingOf,
   inflate,
   inflateSnappy,
+  toCompact,
   toSnappy,
 } from '../../src/index.ts';
 import { bytesOf, damaged, protocol, request as requestModel } from '../arbitraries.ts';
@@ -125,6 +126,24 @@ describe('the compact encoding', () => {
     ],
   ])('restores a request of %s', (_, bytes) => {
     expectRoundTrip(bytes());
+  });
+
+  it.each([
+    { name: 'b', value: '1' },
+    { name: 'id', value: 'k'.repeat(110) },
+  ])('leaves out the label $name and nothing else', (omitted) => {
+    const usualLabel = someLabel.filter((field) => field[1] !== 0x80);
+    const series = fc.tuple(fc.array(usualLabel, { maxLength: 6 }), sample);
+    const isKept = (field: readonly number[]): boolean => field.join() !== label(omitted.name, omitted.value).join();
+    fc.assert(
+      fc.property(fc.array(series, { maxLength: 20 }), (all) => {
+        const sent = request(...all.map(([labels, point]) => message(1, ...labels, point)));
+        const wanted = request(...all.map(([labels, point]) => message(1, ...labels.filter(isKept), point)));
+        const restored = expectOk(decompress(toCompact(sent, omitted) ?? sent, Infinity)).data;
+        expect(Buffer.compare(restored, wanted)).toBe(0);
+      }),
+      { numRuns: testRuns(50) },
+    );
   });
 
   it('takes less than a quarter of the bytes of snappy for a scrape', () => {

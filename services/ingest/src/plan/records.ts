@@ -13,8 +13,6 @@ import {
 } from '@tandem/records';
 import {
   compress,
-  compressAs,
-  encodingOf,
   formatRuns,
   type Group,
   type GroupKey,
@@ -25,6 +23,7 @@ import {
   splitBySize,
   type Summary,
   targetRuns,
+  toCompact,
 } from '@tandem/remote-write';
 
 import type { RequestPart } from '../guests.ts';
@@ -217,9 +216,9 @@ function buildRecord(
 ): OutgoingRecord {
   const recordKey = buildRecordKey(request.tenant, key);
   const { body, encoding } = request;
-  const compact = encoding === 'compact' ? compressAs(encoding, data) : undefined;
+  const compact = encoding === 'compact' ? compactValueOf(request, data, key) : undefined;
   // A request of a few series is smaller as it came.
-  const isCompact = compact !== undefined && compact.length < body.length && encodingOf(compact) === 'compact';
+  const isCompact = compact !== undefined && compact.length < body.length;
   return {
     topic: settings.topic,
     partition: (isUnpaired(key) ? partitionOfBody : partitionOf)(recordKey, settings.partitions),
@@ -227,6 +226,16 @@ function buildRecord(
     value: isCompact ? compact : body,
     headers: encodeSamplesHeaders(isCompact ? { ...headers, encoding: 'compact', snappyBytes: body.length } : headers),
   };
+}
+
+/** The headers name the replica. Without its label in the value, dedup can pass that on without compressing it again. */
+function compactValueOf(
+  { protocol, labels }: IncomingRequest,
+  data: Uint8Array,
+  key: GroupKey,
+): Uint8Array | undefined {
+  const canOmit = protocol === 'v1' && key.kind === 'pair';
+  return toCompact(data, canOmit ? { name: labels.replicaLabel, value: key.replica } : undefined);
 }
 
 function buildRecordKey(tenant: string, key: GroupKey): Uint8Array {

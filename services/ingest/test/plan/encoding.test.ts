@@ -1,5 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
-import { compressAs, decompress, type Encoding, encodingOf, type Protocol } from '@tandem/remote-write';
+import {
+  compressAs,
+  decompress,
+  type Encoding,
+  encodingOf,
+  inflate,
+  type Protocol,
+  rewrite,
+  rewriteBlock,
+} from '@tandem/remote-write';
 
 import { planRequest } from '../../src/plan/plan.ts';
 import { body, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';
@@ -13,6 +22,12 @@ function bytesIn(value: Uint8Array | null): Buffer {
   return Buffer.from(decoded.data);
 }
 
+function withoutReplica(data: Uint8Array): Buffer {
+  const rewritten = rewrite('v1', data, { replicaLabel: '__replica__' });
+  if (!rewritten.ok) throw new Error(rewritten.problem.message);
+  return Buffer.from(rewritten.body);
+}
+
 function plan(bytes: Uint8Array, encoding: Encoding, protocol: Protocol = 'v1'): ReturnType<typeof planRequest> {
   return planRequest({ ...SENDER, protocol, body: bytes, receivedAtMs: T0, encoding }, SETTINGS);
 }
@@ -23,7 +38,7 @@ describe.each(['v1', 'v2'] as const)('compact records of %s', (protocol) => {
     ['two replicas', (i) => ({ replica: `r${i % 2}` })],
     ['samples from the future', (i) => ({ timestampMs: i % 9 === 0 ? T0 + 1e9 : T0 })],
     ['invalid series', (i) => (i % 9 === 0 ? { name: '' } : {})],
-  ])('hold the same bytes as snappy ones, and say so, for a request with %s', (_, more) => {
+  ])('hold the same series as snappy ones, and say so, for a request with %s', (_, more) => {
     const [snappy = [], compact = []] = (['snappy', 'compact'] as const).map((encoding) => {
       const planned = plan(body(scrape(more), protocol), encoding, protocol);
       return planned.ok ? planned.records : [];
@@ -32,7 +47,7 @@ describe.each(['v1', 'v2'] as const)('compact records of %s', (protocol) => {
     expect(compact.map((record) => ({ ...record, value: bytesIn(record.value) }))).toEqual(
       snappy.map(({ value, headers = {}, ...place }) => ({
         ...place,
-        value: bytesIn(value),
+        value: protocol === 'v1' ? withoutReplica(bytesIn(value)) : bytesIn(value),
         headers: { ...headers, protocol: `${headers['protocol']}+compact`, 'snappy-bytes': `${value?.length}` },
       })),
     );
@@ -43,6 +58,13 @@ describe('with the compact encoding', () => {
   it('a request that is smaller as it came keeps its bytes', () => {
     const small = body([{ cluster: 'c', replica: 'a' }]);
     expect(plan(small, 'compact')).toMatchObject({ records: [{ value: small, headers: { protocol: '1.0' } }] });
+  });
+
+  it('dedup can pass a request on without compressing it again', () => {
+    const planned = plan(body(scrape(() => ({}))), 'compact');
+    const value = (planned.ok ? planned.records[0]?.value : undefined) ?? new Uint8Array();
+    const passed = inflate(value, Infinity, (data) => rewriteBlock('v1', value, data, { replicaLabel: '__replica__' }));
+    expect(passed.ok && passed.value.ok && passed.value.block).toBe(value);
   });
 
   it('a sender still has to use snappy', () => {

@@ -95,6 +95,11 @@ export function readVarint(from: u32): u32 {
   return byte > 0x7f || (byte == 0 && size > 1) ? 0 : from + size;
 }
 
+@inline
+export function varintSize(value: u32): u32 {
+  return 1 + (31 - clz<u32>(value | 1)) / 7;
+}
+
 /** Returns the end of what it wrote. */
 @inline
 export function writeVarint(to: u32, value: u64): u32 {

@@ -12,6 +12,11 @@ let texts: u32 = 0;
 let lastValue: u64 = 0;
 let lastTime: u64 = 0;
 
+/** The label that is left out: its address and size, and the bytes that the current series has lost with it. */
+let omitted: u32 = 0;
+let omittedSize: u32 = 0;
+let lostBytes: u32 = 0;
+
 /** A column needs at most twice the input's size, which an input of empty labels or series would reach. */
 export function packedRoom(length: u32): u32 {
   return c.HEADER + c.COLUMNS * roomOfColumn(length);
@@ -21,8 +26,11 @@ function roomOfColumn(length: u32): u32 {
   return 2 * length + c.SLACK;
 }
 
-/** Packs the request at DATA into `to`, which has `packedRoom`. Returns the size of the result. */
-export function pack(length: u32, to: u32): u32 {
+/**
+ * Packs the request at DATA into `to`, which has `packedRoom`. A label of `labelSize` bytes may follow the request, and
+ * is then left out of the leading labels of each series. Returns the length of the request that the columns hold.
+ */
+export function pack(length: u32, labelSize: u32, to: u32): u32 {
   const room = roomOfColumn(length);
   forms = to + c.HEADER;
   choices = forms + room;
@@ -35,11 +43,17 @@ export function pack(length: u32, to: u32): u32 {
   memory.fill(c.SLOTS, 0, 2 << c.SLOT_BITS);
 
   const stop = c.DATA + length;
+  omitted = stop;
+  omittedSize = labelSize;
+  let packedLength = length;
   let at = c.DATA;
   while (at < stop && <u32>load<u8>(at) == c.SERIES) {
     const end = endOf(at, stop);
     if (end == 0) break;
-    packContent(packLabels(end - <u32>c.varint, end), end);
+    const size = <u32>c.varint;
+    lostBytes = 0;
+    packContent(packLabels(end - size, end), end);
+    packedLength -= lostBytes + c.varintSize(size) - c.varintSize(size - lostBytes);
     at = end;
   }
   texts = c.append(texts, at, stop - at);
@@ -49,7 +63,8 @@ export function pack(length: u32, to: u32): u32 {
   end = join(to, 2, room, integers, end);
   end = join(to, 3, room, floats, end);
   end = join(to, 4, room, times, end);
-  return join(to, 5, room, texts, end) - to;
+  join(to, 5, room, texts, end);
+  return packedLength;
 }
 
 /** Moves a column to the end of those before it. */
@@ -82,6 +97,11 @@ function packLabels(from: u32, stop: u32): u32 {
       at += c.sizeOf(predicted);
       label = predicted;
       right++;
+      continue;
+    }
+    if (omittedSize != 0 && areBytesAt(omitted, omittedSize, at, stop)) {
+      at += omittedSize;
+      lostBytes += omittedSize;
       continue;
     }
     const end = at < stop && <u32>load<u8>(at) == c.LABEL && c.labelCount < c.MAX_LABELS ? endOf(at, stop) : 0;
@@ -131,9 +151,12 @@ function hashOf(from: u32, to: u32): u32 {
 
 @inline
 function isAt(label: u32, at: u32, stop: u32): bool {
-  const size = c.sizeOf(label);
+  return areBytesAt(c.addressOf(label), c.sizeOf(label), at, stop);
+}
+
+@inline
+function areBytesAt(known: u32, size: u32, at: u32, stop: u32): bool {
   if (size > stop - at) return false;
-  const known = c.addressOf(label);
   let same: u32 = 0;
   for (let i: u32 = 0; same == i && i < size; i += 32) {
     const low = i8x16.bitmask(i8x16.eq(v128.load(known + i), v128.load(at + i)));

@@ -74,7 +74,7 @@ function unpackSeries(): void {
   unpackLabels();
   unpackContent();
   const size = out - content;
-  const moved = series + 2 + (31 - clz<u32>(size | 1)) / 7;
+  const moved = series + 1 + c.varintSize(size);
   out = moved + size;
   check(out <= outEnd);
   if (moved != content) memory.copy(moved, content, size);
