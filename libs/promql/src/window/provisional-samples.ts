@@ -6,7 +6,7 @@ import { reserve, type TimeRange, type WindowSamples } from './samples.ts';
 export interface ProvisionalTick {
   /** Unix ms. */
   readonly timeMs: number;
-  isRepeated(): boolean;
+  readonly isRepeated: () => boolean;
 }
 
 interface Point {

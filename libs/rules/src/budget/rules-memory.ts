@@ -12,6 +12,7 @@ import type { Shortages } from '../evaluate/shortages.ts';
 import type { LeafHolding, SourceStage } from '../evaluate/source-stage.ts';
 import type { TenantWindows } from '../evaluate/tenant-windows.ts';
 import { ruleNameOf } from '../plan/rule.ts';
+import type { BudgetedWindows } from '../source/source-windows.ts';
 import { AlertsMemory } from './alerts-memory.ts';
 import type { MergeMemory, TenantHolding } from './merge-memory.ts';
 
@@ -19,12 +20,6 @@ import type { MergeMemory, TenantHolding } from './merge-memory.ts';
 const CHECK_SHARE = 1 / 256;
 /** Alerts and last results cannot give way. They count for this share at most, so that small rules always run. */
 const PINNED_SHARE = 0.75;
-
-/** The windows of a source or of a history, with the rules that read them. */
-interface BudgetedWindows {
-  readonly windows: TenantWindows;
-  readonly failures: RuleFailures;
-}
 
 export class NoRoomError extends Error {
   constructor() {

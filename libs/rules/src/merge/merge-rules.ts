@@ -15,7 +15,7 @@ import type { External } from '../templates/data.ts';
 import { GroupMerger } from './group-merger.ts';
 import { PastSubqueries } from './past-subqueries.ts';
 
-export type { GroupAlerts, RecordedHistory, WaitingPartials };
+export type { GroupAlerts, RecordedHistory };
 export type { LastSnapshots } from '../alerts/handovers.ts';
 export type { Fill } from '../evaluate/withheld.ts';
 export type { GroupMerger, LaneOutcome, LaneTick } from './group-merger.ts';

@@ -2,4 +2,4 @@ export { UNSELECTED } from '../evaluate/source-stage.ts';
 export { distribute } from '../evaluate/distribute.ts';
 export type { RuleWindows, TenantSeries } from './rule-windows.ts';
 export { countSeriesRead } from './series-read.ts';
-export { SourceWindows } from './source-windows.ts';
+export { SourceWindows, type WindowsBudget } from './source-windows.ts';

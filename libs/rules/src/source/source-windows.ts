@@ -1,6 +1,5 @@
 import type { GroupPartial } from '@tandem/promql/aggregate';
 
-import type { RulesMemory } from '../budget/rules-memory.ts';
 import { RuleFailures } from '../evaluate/rule-failures.ts';
 import { dueLeaves, type GroupStep, partialsOf, type TenantInput } from '../evaluate/step-partials.ts';
 import { TenantWindows } from '../evaluate/tenant-windows.ts';
@@ -11,16 +10,28 @@ import type { Leaf } from '../plan/program.ts';
 import { isFor } from '../plan/rule.ts';
 import type { RuleWindows } from './rule-windows.ts';
 
+/** The windows of a source or of a history, with the rules that read them. */
+export interface BudgetedWindows {
+  readonly windows: TenantWindows;
+  readonly failures: RuleFailures;
+}
+
+/** Windows count in the memory until the signal aborts, or they are released. */
+export interface WindowsBudget {
+  readonly memory: {
+    watch(owner: BudgetedWindows, signal: AbortSignal): void;
+    release(owner: BudgetedWindows): void;
+  };
+  readonly signal: AbortSignal;
+}
+
 /** The rules of one source partition. It keeps the samples that they read within the memory budget, and computes partials. */
 export class SourceWindows {
   readonly #state: { readonly windows: TenantWindows; failures: RuleFailures };
-  readonly #memory: RulesMemory | undefined;
+  readonly #memory: WindowsBudget['memory'] | undefined;
 
-  /** @param budget the windows count in it until its signal aborts, or they are closed. Without it, memory has no limit. */
-  constructor(
-    groups: readonly PlannedGroup[],
-    budget?: { readonly memory: RulesMemory; readonly signal: AbortSignal },
-  ) {
+  /** Without a budget, memory has no limit. */
+  constructor(groups: readonly PlannedGroup[], budget?: WindowsBudget) {
     this.#state = {
       windows: new TenantWindows(groups.flatMap(sourceLeavesOf)),
       failures: new RuleFailures(groups, 'source'),

@@ -21,7 +21,6 @@ import {
   withoutLevelLanes,
   withRecordingLanes,
 } from '@tandem/rules/lanes';
-import type { WaitingPartials } from '@tandem/rules/merge';
 import { entryOf } from '@tandem/runtime/maps';
 
 import { FirstSteps, type Outset } from './first-steps.ts';
@@ -153,7 +152,7 @@ export class PendingEvaluations {
   }
 
   /** Lists the partials that wait. */
-  *held(): Generator<WaitingPartials, void, void> {
+  *held(): Generator<Pick<Share, 'leaves'> & { readonly timeMs: number; readonly lane: Lane }, void, void> {
     for (const { records } of this.#pieces.values()) {
       for (const { timeMs, lanes } of records) for (const [lane, leaves] of lanes) yield { timeMs, lane, leaves };
     }

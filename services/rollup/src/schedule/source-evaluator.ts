@@ -1,5 +1,4 @@
 import type { GroupPartial, PartialsByLeaf } from '@tandem/promql/aggregate';
-import type { RulesMemory } from '@tandem/rules/budget';
 import {
   hasAlertingRules,
   hasLanePerCluster,
@@ -20,7 +19,7 @@ import {
   slowestOf,
   withoutLevelLanes,
 } from '@tandem/rules/lanes';
-import { type RuleWindows, SourceWindows, type TenantSeries } from '@tandem/rules/source';
+import { type RuleWindows, SourceWindows, type TenantSeries, type WindowsBudget } from '@tandem/rules/source';
 
 import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
 import { LateTotals } from './late-totals.ts';
@@ -78,7 +77,7 @@ export class SourceEvaluator {
     groups: readonly PlannedGroup[],
     progress: SourceProgress,
     waiting = (): Waiting => BY_WATERMARK,
-    budget?: { readonly memory: RulesMemory; readonly signal: AbortSignal },
+    budget?: WindowsBudget,
   ) {
     this.#engine = new SourceWindows(groups, budget);
     this.windows = this.#engine.windows;
