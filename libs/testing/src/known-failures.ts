@@ -6,7 +6,8 @@
 // - The standby vmagent renamed a target first, and queries counted it twice for 9 s: `renamed_cores` was 96, not 48.
 // - A counter that differs by replica leapt when the elected vmagent died: the rate of `self_queries_total` was 54, not 1.
 //
-// Forward's `aggregates/answers.test.ts` pins one more: a rate is 9 % off if a queue resumes minutes after the others.
+// Forward's `aggregates/answers.test.ts` pins one more: a rate is 9 % off if a queue resumes minutes after the others,
+// and its sender drops `up`.
 
 export interface KnownFailure {
   /** The name of the test's file, up to the first dot. */

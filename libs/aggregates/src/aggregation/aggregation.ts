@@ -80,7 +80,8 @@ export class Aggregation {
     for (const { metrics } of [...this.tenants.values()].sort((a, b) => compareText(a.name, b.name))) {
       for (const { key, cluster, outputs, nextClose } of metrics.values()) {
         if (!nextClose.isDue(nowMs)) continue;
-        const present = { nowMs, cluster, changeMs: this.#schedule.lastEndMs(key) };
+        const isCrowdedOut = this.room.isCrowdedOut(key);
+        const present = { nowMs, cluster, isCrowdedOut, changeMs: this.#schedule.lastEndMs(key) };
         for (const output of outputs.values()) {
           if (output.slots.length === 0) continue;
           for (const { labels, points } of output.close(present)) {

@@ -1,12 +1,17 @@
 import { LATE_MS } from '../forms/form.ts';
 import type { Arrival } from '../forms/schedule.ts';
 import type { Job } from './job.ts';
+import { ScrapeReports } from './scrape-reports.ts';
+
+/** After an outage, a sender's queues resume up to this far apart, because each may try several dead connections. */
+export const RESUMING_MS = 300_000;
 
 /** How far the senders of a cluster have come. Times are Unix ms. */
 export class Cluster {
   readonly tenant: string;
   readonly name: string;
   readonly jobs = new Map<string, Job>();
+  readonly reports = new ScrapeReports();
   /** The time of its newest sample. */
   newestMs = 0;
   /** The append time of its last record. */
@@ -36,6 +41,11 @@ export class Cluster {
   /** Returns how much older a sample is than the newest. That says nothing while the whole cluster is behind. */
   ageOf(timeMs: number, appendedMs: number): number {
     return appendedMs - this.newestMs > LATE_MS ? 0 : this.newestMs - timeMs;
+  }
+
+  forgetReports(): void {
+    if (this.heardMs > this.resumedMs + RESUMING_MS) this.reports.forget(this.newestMs);
+    else this.reports.forget(this.pausedMs);
   }
 
   noteTaken(timeMs: number, appendedMs: number): void {

@@ -82,6 +82,11 @@ export class Output {
     }
   }
 
+  /** Notes a sample that there was no room for. A gauge would be wrong without it, and so has a gap until it is raw. */
+  miss(timeMs: number, appendedMs: number): void {
+    if (this.kind === 'gauge') this.#slotFor(timeMs, appendedMs).isReset = true;
+  }
+
   /** Ends a series that another aggregate has from a time on. */
   passOn(series: Series, timeMs: number, appendedMs: number): void {
     this.#set(series, undefined, this.#slotFor(timeMs, appendedMs));
@@ -111,7 +116,7 @@ export class Output {
       this.cutMs = Math.max(this.cutMs, slot.cutMs ?? 0);
       this.beganMs ||= this.cutMs;
       const earlier = this.#settleEarlier(slot);
-      if (this.kind === 'gauge') this.#closeGauge(slot, points);
+      if (this.kind === 'gauge') this.#closeGauge(slot, present, points);
       else this.#closeTotal(slot, points);
       if (earlier.length > 0) this.late ??= new LateGrowth();
       if (this.late === undefined) continue;
@@ -195,7 +200,7 @@ export class Output {
     return slot;
   }
 
-  #closeGauge({ timeMs, values }: Slot, points: Point[]): void {
+  #closeGauge({ timeMs, values, isReset }: Slot, { isCrowdedOut }: Present, points: Point[]): void {
     for (const [series, value] of values ?? []) {
       series.held = value;
       series.heldMs = timeMs;
@@ -205,7 +210,8 @@ export class Output {
       if (series.heldMs <= timeMs - LOOKBACK_MS) series.held = undefined;
       if (series.held !== undefined) live.push(series.held);
     }
-    this.#write(timeMs, combine(this.operator, live), points);
+    const lacksSeries = isReset || (isCrowdedOut && this.isStale);
+    this.#write(timeMs, lacksSeries ? undefined : combine(this.operator, live), points);
   }
 
   #closeTotal({ timeMs, growth, isReset, openedMs }: Slot, points: Point[]): void {

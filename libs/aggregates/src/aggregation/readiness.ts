@@ -1,7 +1,7 @@
 // Decides how long an interval of an aggregate waits for its samples.
 import type { MetricKind } from '../entries/index.ts';
 import { LATE_MS } from '../forms/form.ts';
-import type { Cluster } from './cluster.ts';
+import { type Cluster, RESUMING_MS } from './cluster.ts';
 import type { Series } from './series.ts';
 import type { Slot } from './slot.ts';
 
@@ -12,6 +12,8 @@ export interface Present {
   readonly cluster: Cluster;
   /** When series may last have gone raw, or will. */
   readonly changeMs: number;
+  /** Whether the metric is going raw for lack of memory. */
+  readonly isCrowdedOut: boolean;
 }
 
 interface WaitingAggregate {
@@ -27,6 +29,8 @@ interface WaitingAggregate {
 export const DELIVERY_MS = 6000;
 /** A fill comes within this time, and a request on a dead connection times out after it. */
 const BACKLOG_MS = 30_000;
+/** A silence that is longer than this is an outage. One at a failover is shorter. */
+const OUTAGE_MS = 45_000;
 /** The last samples of a cluster that stays silent are sent before a store finds them too old. */
 const SILENT_MS = 1_800_000;
 
@@ -50,7 +54,7 @@ export function isReady(
   const deadlineMs = Math.max(
     cutMs + (hasAny ? DELIVERY_MS : BACKLOG_MS),
     lateMs + (lateMs > cutMs + LATE_MS ? BACKLOG_MS : DELIVERY_MS),
-    endOfBacklog(cluster, cutMs),
+    endOfBacklog(cluster, cutMs, nowMs),
   );
   return cluster.newestMs > cutMs && nowMs >= deadlineMs;
 }
@@ -66,9 +70,11 @@ function isInStore({ isStale, timeMs, members }: WaitingAggregate): boolean {
 
 /**
  * Returns until when the backlog of a cluster's last silence may still bring samples of an interval. That is for as long
- * as samples from that silence keep coming. A queue that resumes later looks like series that have ended, so its growth
- * goes into a late series.
+ * as samples from that silence keep coming, or as a queue is known not to have resumed. Series that are merely missing
+ * do not show that, because they may have ended.
  */
-function endOfBacklog({ pausedMs, resumedMs, lateMs }: Cluster, cutMs: number): number {
-  return lateMs < resumedMs || cutMs < pausedMs - BACKLOG_MS ? 0 : lateMs + BACKLOG_MS;
+function endOfBacklog({ pausedMs, resumedMs, lateMs, reports }: Cluster, cutMs: number, nowMs: number): number {
+  if (lateMs < resumedMs || cutMs < pausedMs - BACKLOG_MS) return 0;
+  const isResuming = resumedMs - pausedMs > OUTAGE_MS && nowMs < resumedMs + RESUMING_MS;
+  return isResuming && reports.lacksAny(pausedMs, pausedMs - BACKLOG_MS, resumedMs) ? Infinity : lateMs + BACKLOG_MS;
 }

@@ -1,6 +1,7 @@
 import { fromMessage, type HistogramMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
-import { sortedLabels, type Value } from '@tandem/promql';
+import { labelValue, sortedLabels, type Value } from '@tandem/promql';
+import { METRIC_NAME } from '@tandem/promql/syntax';
 import type { Family, SampleReader } from '@tandem/remote-write';
 
 import type { Aggregated } from '../forms/form.ts';
@@ -38,6 +39,8 @@ export class RecordReader implements SampleReader {
   #unplaced: Unplaced | undefined;
   /** Whether the present series has no place, although the target does not get it raw. */
   #isLeftOut = false;
+  /** The present series, if it is an `up`. No entry takes that, and it is looked at in every record. */
+  #report: Unplaced | undefined;
 
   constructor(options: ReaderOptions) {
     this.#options = options;
@@ -46,6 +49,7 @@ export class RecordReader implements SampleReader {
   series(high: number, low: number, readLabels: () => readonly Label[]): number {
     const { tenant, version } = this.#options;
     this.#isLeftOut = false;
+    this.#report = undefined;
     const known = tenant.find(high, low);
     if (known === undefined && tenant.isPassed(high, low, version)) return -1;
     this.#unplaced =
@@ -90,9 +94,15 @@ export class RecordReader implements SampleReader {
     const former = tenant.find(high, low);
     const scope = version.scopeOf(tenant.name, labels);
     this.#unplaced = undefined;
+    if (former === undefined && scope === undefined && labelValue(labels, METRIC_NAME) === 'up') {
+      this.#turnTo(undefined);
+      this.#report = unplaced;
+      return;
+    }
     if (former === undefined && scope !== undefined && !room.admits(tenant, scope.key, labels)) {
       this.#turnTo(undefined);
       this.#isLeftOut = schedule.formOf(version, scope, arrival.appendedMs) !== undefined;
+      if (this.#isLeftOut) tenant.findOutput(scope, labels)?.miss(timeMs, arrival.appendedMs);
       if (arrival.appendedMs >= (schedule.crowdedOutMs(scope.key) ?? Infinity)) tenant.passOver(high, low, version);
       return;
     }
@@ -102,6 +112,7 @@ export class RecordReader implements SampleReader {
 
   #read(timeMs: number, value: Value | undefined): void {
     if (this.#unplaced !== undefined) this.#place(this.#unplaced, timeMs);
+    if (this.#report !== undefined) this.#noteReport(this.#report, timeMs, value);
     if (this.#isLeftOut && value !== undefined) this.overBudget++;
     if (this.#placed === undefined) return;
     const { series, metric } = this.#placed;
@@ -131,6 +142,17 @@ export class RecordReader implements SampleReader {
       series.value = value;
       series.valueMs = timeMs;
     }
+  }
+
+  #noteReport({ low, labels }: Unplaced, timeMs: number, value: Value | undefined): void {
+    const { tenant, version, arrival } = this.#options;
+    const cluster = tenant.clusters.get(version.clusterOf(tenant.name, labels));
+    if (value === undefined) {
+      cluster?.reports.end(low);
+      return;
+    }
+    cluster?.reports.note(low, timeMs);
+    cluster?.noteTaken(timeMs, arrival.appendedMs);
   }
 
   #passRaw({ series, output }: Placed, timeMs: number): void {

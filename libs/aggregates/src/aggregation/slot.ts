@@ -39,7 +39,7 @@ export interface Slot {
   coveredMs: number;
   /** The growth that has come with it, but belongs to earlier intervals. */
   earlier: Stretch[] | undefined;
-  /** Whether the total starts anew with it. */
+  /** Whether the total starts anew with it. A gauge ends with it instead, because it lacks a series. */
   isReset: boolean;
   /** The new values of a gauge's series. One that has ended has none. */
   values: Map<Series, Value | undefined> | undefined;

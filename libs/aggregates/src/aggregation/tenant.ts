@@ -112,6 +112,12 @@ export class Tenant {
     return placed;
   }
 
+  /** Returns the aggregate that a series would be in, if it exists. */
+  findOutput({ key, entry }: Scope, labels: readonly Label[]): Output | undefined {
+    const kept = filterLabels(labels, { mode: 'without', labels: entry.without });
+    return this.metrics.get(key)?.outputs.get(seriesKey(kept));
+  }
+
   clusterOf(name: string): Cluster {
     return entryOf(this.clusters, name, () => new Cluster(this.name, name));
   }
@@ -171,6 +177,7 @@ export class Tenant {
         if (used.has(job)) job.forget(cluster.newestMs);
         else cluster.jobs.delete(name);
       }
+      cluster.forgetReports();
       if (cluster.jobs.size === 0) this.clusters.delete(cluster.name);
     }
   }

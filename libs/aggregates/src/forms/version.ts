@@ -67,11 +67,15 @@ export class Version {
     return JSON.stringify(others) === JSON.stringify(oldOthers) && isWidening(oldEntries, entries);
   }
 
+  clusterOf(tenant: string, labels: readonly Label[]): string {
+    const { general, ofTenants } = this.settings.clusters;
+    return valueOf(labels, ofTenants.find((each) => each.tenant === tenant)?.label ?? general);
+  }
+
   scopeOf(tenant: string, labels: readonly Label[]): Scope | undefined {
     const entry = this.#entryOf(labels);
     if (entry === undefined || isQuantile(labels)) return undefined;
-    const { general, ofTenants } = this.settings.clusters;
-    const cluster = valueOf(labels, ofTenants.find((each) => each.tenant === tenant)?.label ?? general);
+    const cluster = this.clusterOf(tenant, labels);
     const job = entry.without.includes('job') ? '' : valueOf(labels, 'job');
     const name = valueOf(labels, METRIC_NAME);
     return {

@@ -83,11 +83,12 @@ test('a hole in a job that dedup fills, one pod after the other, changes no answ
 });
 
 /** Returns the worst error of a rate after an outage from which two queues resume some seconds apart. */
-async function errorAfterOutage(outage: number, apart: number): Promise<number> {
+async function errorAfterOutage(outage: number, apart: number, reports = {}, restarts = false): Promise<number> {
   const site = await siteWith();
-  for (let pod = 0; pod < 4; pod++) site.sender.add((second) => ({ ...HITS(second), queue: 3 }));
+  for (let pod = 0; pod < 4; pod++) site.sender.add((second) => ({ ...HITS(second), queue: 3, ...reports }));
   await site.runTo(157);
   site.sender.cut.add(0).add(1);
+  if (restarts) await site.reload(WEB);
   await site.runTo(157 + outage);
   site.sender.cut.delete(0);
   await site.runTo(site.second + apart);
@@ -103,8 +104,12 @@ test('after an outage, queues that resume 20 s apart give the same answers', asy
   expect(await errorAfterOutage(443, 20)).toBeLessThan(0.01);
 });
 
+test.each([false, true])('so do queues that resume 150 s apart (Tandem restarts: %s)', async (restarts) => {
+  expect(await errorAfterOutage(70, 150, { up: 1 }, restarts)).toBeLessThan(0.01);
+});
+
 // The promise is 1 %. Such a queue gets a late series, at whose start a range lacks up to a scrape of its pods.
-test('known failure: a rate is 9 % off if a queue resumes 150 s after the other', async () => {
+test('known failure: a rate is 9 % off if a queue resumes 150 s after the other, and the sender drops up', async () => {
   expect(await errorAfterOutage(70, 150)).toBeCloseTo(0.091, 2);
 });
 

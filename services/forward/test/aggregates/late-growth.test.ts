@@ -150,6 +150,8 @@ test.each([0, 25])(
     const site = await startSite();
     site.sender.add((second) => ({ ...hits(100)(second), queue: second < 270 ? 1 : 5 }));
     site.sender.add(() => ({ hits_total: 1, queue: 0 }), { to: TROUBLE_FROM, ageAt: () => 0 });
+    site.sender.add(() => ({ up: 1 }), { to: TROUBLE_FROM });
+    site.sender.add(() => ({ up: 1 }), { every: 200 });
     site.sender.add(() => ({ late_bucket: 1 }), { labels: { part: 'late' } }).delay = delay;
     await site.runTo(TROUBLE_FROM);
     site.sender.cut.add(0).add(1);

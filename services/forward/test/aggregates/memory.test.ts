@@ -114,3 +114,15 @@ test('while an exploded metric is leaving, one that has not grown stays', async 
   expect(await site.misfits()).toEqual({ orders_total: 'memory' });
   expectNeighbourWell(site);
 });
+
+test.each([false, true])('a gauge has a gap instead of a sum that lacks series (killed: %s)', async (isKilled) => {
+  const site = await startSite();
+  explode(site, 'queue', { from: 180 }, 'pod', 80);
+  await site.runTo(199);
+  if (isKilled) await restart(site);
+  await site.runTo(260);
+  const sums = site.reduced.select('queue').flatMap(({ labels, points }) => ('pod' in labels ? [] : points));
+  expect([...new Set(sums.map(({ value }) => value))].slice(-2)).toEqual([site.raw.sum('queue', ms(179)), undefined]);
+  expect(site.reduced.sum('queue', ms(250))).toBe(site.raw.sum('queue', ms(250)));
+  expect(site.warnings).not.toContain(ANEW);
+});
