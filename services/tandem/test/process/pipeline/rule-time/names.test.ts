@@ -58,6 +58,18 @@ test.each<[string, readonly string[], restartsAt: number | undefined]>([
   expect(await pagesOf(MISSED, senders, restartsAt)).toEqual(FIRED);
 });
 
+test('no evaluation is said to lack the samples of a name whose exporter was removed', async () => {
+  const senders = pair((at, show) => [[...show(PROD, ['up']), ...(at > 106 ? [] : show(DB, ['up', 'x'], at > 100))]]);
+  const interval = `${SCRAPE_INTERVAL}s`;
+  const groups = [{ name: 'fleet', interval, rules: [{ alert: 'Across', expr: 'x > 0' }] }];
+  const { arrivals } = new Agents([...senders, BYSTANDER]);
+  const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager: new Pager() });
+  await stage.run(async () => {
+    await stage.passTo(240, SCRAPE_INTERVAL);
+    expect(await stage.metrics.render()).not.toContain('tandem_rollup_incomplete_evaluations_total{');
+  });
+});
+
 test('a name is silent, and keeps its alerts, if only one of its two scrape targets has ended with markers', async () => {
   const senders = pair((at, show) => [
     show(PROD, ['up']),
