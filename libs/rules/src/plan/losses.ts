@@ -19,8 +19,8 @@ export interface LostTime {
   readonly toMs: number;
   /** When rules lost the samples, if they had them in memory for longer than the log did. */
   readonly noticedMs?: number | undefined;
-  /** Whether only results of rules are missing, and no samples of the stream. */
-  readonly isOfHistory?: boolean;
+  /** It is set if the stream is whole, and only the results of rules or the parts of long windows are missing. */
+  readonly only?: 'history' | 'parts';
 }
 
 /** What a rule lacks at an evaluation. */
@@ -44,8 +44,11 @@ const PRESENCE: Reach = { ...NO_REACH, afterEndMs: RETURN_MS };
 /** A sample from before the loss would stand in for the lost ones, or outlive a lost stale marker. */
 const INSTANT: Reach = { afterEndMs: RETURN_MS, afterLastMs: LOOKBACK_MS };
 
-const reaches = new WeakMap<RuleReads, Reach>();
-const reachesInHistory = new WeakMap<RuleReads, Reach>();
+const reaches = {
+  stream: new WeakMap<RuleReads, Reach>(),
+  history: new WeakMap<RuleReads, Reach>(),
+  parts: new WeakMap<RuleReads, Reach>(),
+};
 
 /** Returns the least time that covers some others. */
 export function spanning(all: readonly LostTime[]): LostTime {
@@ -74,7 +77,7 @@ export function wholeAfter(lost: LostTime, selector: Selector, reads: SelectorRe
 }
 
 function reachOfRule({ group }: PlannedGroup, { reads }: PlannedRule, lost: LostTime): Reach {
-  if (lost.isOfHistory === true) return reads === undefined ? NO_REACH : reachOf(reads, lost);
+  if (lost.only !== undefined) return reads === undefined ? NO_REACH : reachOf(reads, lost);
   // An aggregation reads the samples of its interval, and the one before them.
   if (reads === undefined) return later(INSTANT, group.intervalMs);
   // Even a constant runs only for the clusters that have samples.
@@ -82,7 +85,7 @@ function reachOfRule({ group }: PlannedGroup, { reads }: PlannedRule, lost: Lost
 }
 
 function reachOf(rule: RuleReads, lost: LostTime): Reach {
-  const cache = lost.isOfHistory === true ? reachesInHistory : reaches;
+  const cache = reaches[lost.only ?? 'stream'];
   const known = cache.get(rule);
   if (known !== undefined) return known;
   // A cycle of rules ends here.
@@ -101,7 +104,12 @@ function reachOfSelector(
   const ofWindows = windows.map((window) => {
     // A window of days must not be without results for as long.
     const spanMs = Math.min((rangeMs ?? LOOKBACK_MS) + offsetMs, isLong(window) ? UNSEALED_MS : Infinity);
-    if (lost.isOfHistory === true)
+    // Without its parts, though, it lacks nearly all of its samples.
+    if (lost.only === 'parts') {
+      const own = isLong(window) ? later(OWN_TIME, (rangeMs ?? LOOKBACK_MS) + offsetMs) : NO_REACH;
+      return longest([own, later(ofSources, spanMs)]);
+    }
+    if (lost.only === 'history')
       return window.stage === 'history' ? later(longest([OWN_TIME, ofSources]), spanMs) : NO_REACH;
     // The history also has the alerts, which are no sources.
     if (window.stage === 'history') return later(sources.length === 0 ? PRESENCE : ofSources, spanMs);

@@ -12,6 +12,7 @@ import {
 } from '@tandem/rules/parts';
 
 import { readSampleTimes } from '../sample-times.ts';
+import { findDeletedUntilMs, hasVanished, type NewestPart } from './deleted-parts.ts';
 import { type Author, type PartIndex, SERVICE_WRITER } from './part-index.ts';
 import { PartStore, type PartStoreOptions } from './part-store.ts';
 import type { SeriesLayout } from './series-owner.ts';
@@ -32,6 +33,8 @@ export interface SharedParts {
 
 interface LongWindowsOptions extends SharedParts, Omit<PartStoreOptions, 'author' | 'spread'> {
   readonly owner: Pick<Author, 'stage' | 'partition'> & Partial<Pick<Author, 'writer'>>;
+  /** What the owner commits with its offset. */
+  readonly progress: { newestPart: NewestPart | undefined };
   /** The longest window with which other owners may read this one's parts. */
   readonly sharedReachMs?: number;
 }
@@ -48,10 +51,12 @@ interface Upcoming {
 /** Moves one partition's samples into parts as they age, and loads what its long windows need from them. */
 export class LongWindows {
   readonly #options: LongWindowsOptions;
+  readonly #author: Author;
   readonly #store: PartStore;
   /** The index's count of backfilled parts when the covers were loaded. */
   #backfilled = 0;
   #lastMs = -Infinity;
+  #hasMetUnreadable = false;
 
   constructor(options: LongWindowsOptions) {
     this.#options = options;
@@ -60,8 +65,12 @@ export class LongWindows {
       await options.commit(records);
       options.onWritten(options.owner.stage, records);
     };
-    const author = { writer: SERVICE_WRITER, ...options.owner, layout };
-    this.#store = new PartStore({ ...options, ...placement, commit, author });
+    const unreadable = (problem: string): void => {
+      this.#hasMetUnreadable = true;
+      options.unreadable(problem);
+    };
+    this.#author = { writer: SERVICE_WRITER, ...options.owner, layout };
+    this.#store = new PartStore({ ...options, ...placement, commit, unreadable, author: this.#author });
   }
 
   /** Makes the windows ready for an evaluation. Everything that it writes is committed when it resolves. */
@@ -82,6 +91,33 @@ export class LongWindows {
       await this.#store.readRange(cover.middle, TOP_LEVEL, (series, level) => loader.addToMiddle(series, level));
       loader.finish();
     }
+    await this.#lookForDeletion(timeMs);
+  }
+
+  /** Puts the loss of either topic on record, before any result that lacks its samples is committed. */
+  async #lookForDeletion(timeMs: number): Promise<void> {
+    const { index, progress, commit, unreadable, signal } = this.#options;
+    const { newestPart } = progress;
+    const knownMs = index.deletion?.toMs ?? -Infinity;
+    let untilMs = this.#hasMetUnreadable
+      ? await findDeletedUntilMs(index, (part) => this.#store.isGone(part))
+      : -Infinity;
+    this.#hasMetUnreadable = false;
+    if (newestPart !== undefined && newestPart.fromMs >= knownMs && (await this.#hasVanished(newestPart, timeMs))) {
+      unreadable('the index has lost its parts');
+      untilMs = Math.max(untilMs, spanAt(0, newestPart.fromMs).toMs);
+    }
+    if (untilMs <= knownMs) return;
+    await commit([index.deletionRecord(untilMs, timeMs)]);
+    await index.refresh(signal);
+  }
+
+  /** It asks twice, because another partition may be in the middle of reading the index anew. */
+  async #hasVanished(part: NewestPart, timeMs: number): Promise<boolean> {
+    const { index, signal } = this.#options;
+    if (!hasVanished(index, this.#author, part, timeMs)) return false;
+    await index.refresh(signal);
+    return hasVanished(index, this.#author, part, timeMs);
   }
 
   /** Returns the time of the evaluation that wrote this owner's newest part at the earliest (Unix ms), or −∞. */
@@ -92,12 +128,14 @@ export class LongWindows {
 
   /** Deletes the parts that evaluations after a time have written. Their spans are sealed again when they are due. */
   goBack(timeMs: number): Promise<void> {
+    this.#options.progress.newestPart = undefined;
     return this.#store.deleteAfter(sealedUntil(timeMs));
   }
 
   async #seal(windows: RuleWindows, toMs: number, oldestMs: number): Promise<void> {
     const { longReachMs } = windows;
     await this.#options.index.refresh(this.#options.signal);
+    await this.#lookForDeletion(oldestMs);
     if (longReachMs > 0) {
       // A sample may have any timestamp, so those that no window reaches must not count.
       const firstMs = Math.min(toMs, Math.max(windows.oldestSampleMs - 1, oldestMs - longReachMs));
@@ -110,5 +148,7 @@ export class LongWindows {
     const { log, topics, signal } = this.#options;
     const passedMs = Math.min(oldestMs, Math.max(...(await readSampleTimes(log, { topic: topics.deduped, signal }))));
     await this.#store.expire(passedMs - UNSEALED_MS, Math.max(longReachMs, this.#options.sharedReachMs ?? 0));
+    const { newest } = this.#store;
+    this.#options.progress.newestPart = newest && { fromMs: newest.fromMs, keepMs: newest.keepMs };
   }
 }

@@ -28,6 +28,18 @@ export const HISTORY_PARTITION = 0;
 
 /** A coverage of this stage says up to when parts were deleted for lack of space. No window has that stage. */
 const TRIMMED_STAGE = 'trimmed';
+/** A coverage of this stage says up to when parts went with a deleted topic. */
+export const DELETED_STAGE = 'deleted';
+
+/** Times are Unix ms. */
+interface Deletion {
+  /** The end of the lost samples. */
+  readonly toMs: number;
+  /** The evaluation that has noticed it. */
+  readonly atMs: number;
+  /** Parts with a higher sequence number were written afterwards. */
+  readonly sequence: number;
+}
 
 /** Returns the writer of the parts that a merge partition makes of its history. */
 export function historyWriterOf(partition: number): string {
@@ -74,6 +86,7 @@ export class PartIndex {
   readonly #coverage = new Map<string, WindowCoverage>();
   readonly #byWindow = new Map<string, readonly WindowCoverage[]>();
   #freshForMs = -Infinity;
+  #deletion: Deletion | undefined;
   #isLoaded = false;
   #backfilled = 0;
 
@@ -87,6 +100,7 @@ export class PartIndex {
       },
       onRestart: () => {
         for (const map of [this.#byKey, this.#bySpan, this.#coverage, this.#byWindow]) map.clear();
+        this.#deletion = undefined;
       },
     });
     this.#topic = topic;
@@ -112,6 +126,16 @@ export class PartIndex {
   /** Parts that end by this time (Unix ms) may have been deleted for lack of space. It is −∞ if none were. */
   get trimmedUntilMs(): number {
     return Math.max(...this.#trimmings().map(({ toMs }) => toMs ?? -Infinity));
+  }
+
+  /** The last deletion of `windows` or `window-index`, while a window may reach back to it. */
+  get deletion(): Deletion | undefined {
+    return this.#deletion;
+  }
+
+  /** Checks whether a part is known to have gone with `windows`. */
+  isDeleted({ fromMs, sequence }: IndexedPart): boolean {
+    return this.#deletion !== undefined && fromMs < this.#deletion.toMs && sequence < this.#deletion.sequence;
   }
 
   get coverage(): readonly WindowCoverage[] {
@@ -160,6 +184,7 @@ export class PartIndex {
     const key = decoder.decode(record.key ?? undefined);
     if (key.startsWith(COVERAGE_PREFIX)) {
       const coverage = record.value === null ? undefined : windowCoverageRecord.decode(record);
+      this.#noteDeletion(coverage?.ok === true ? coverage.value : this.#coverage.get(key), record);
       if (coverage?.ok === true) this.#coverage.set(key, coverage.value);
       else this.#coverage.delete(key);
       if (coverage?.ok === true && coverage.value.toMs !== null) this.#backfilled++;
@@ -179,6 +204,26 @@ export class PartIndex {
     this.#byKey.set(key, part);
     this.#bySpan.set(keyOfSpan(part), [...this.partsOf(part), part]);
     if (isBackfilled(part) && !part.writer.startsWith(LOG_WRITER)) this.#backfilled++;
+  }
+
+  #noteDeletion(coverage: WindowCoverage | undefined, { value, offset }: LogRecord): void {
+    if (coverage?.stage !== DELETED_STAGE) return;
+    const { toMs, atMs } = coverage;
+    if (toMs === null || toMs < (this.#deletion?.toMs ?? -Infinity)) return;
+    this.#deletion = value === null ? undefined : { toMs, atMs, sequence: offset };
+  }
+
+  /** Returns the record that sets {@link deletion}. */
+  deletionRecord(toMs: number, atMs: number): OutgoingRecord {
+    return this.coverageAddition({
+      stage: DELETED_STAGE,
+      matchers: [],
+      tenant: null,
+      fromMs: 0,
+      toMs,
+      keepMs: 0,
+      atMs,
+    });
   }
 
   /** Returns the record that adds a part to the index. */

@@ -19,6 +19,7 @@ import {
   type IndexedPart,
   isBackfilled,
   isSameAuthor,
+  keyOfPart,
   type PartIndex,
   SERVICE_WRITER,
 } from './part-index.ts';
@@ -54,14 +55,19 @@ export class PartStore {
 
   /** The end of the newest samples that this author has written, Unix ms. */
   get writtenUntilMs(): number {
-    let untilMs = -Infinity;
-    for (const { fromMs } of this.#ownParts(0)) untilMs = Math.max(untilMs, spanAt(0, fromMs).toMs);
-    return untilMs;
+    const { newest } = this;
+    return newest === undefined ? -Infinity : spanAt(0, newest.fromMs).toMs;
   }
 
-  /** Whether this author has written a span. */
+  /** This author's newest part of samples. */
+  get newest(): IndexedPart | undefined {
+    return this.#ownParts(0).toSorted((a, b) => b.fromMs - a.fromMs)[0];
+  }
+
+  /** Whether this author has written a span, and not lost it. */
   has(span: Span): boolean {
-    return this.#options.index.partsOf(span).some((part) => isSameAuthor(part, this.#options.author));
+    const { index, author } = this.#options;
+    return index.partsOf(span).some((part) => isSameAuthor(part, author) && !index.isDeleted(part));
   }
 
   /**
@@ -222,24 +228,35 @@ export class PartStore {
   }
 
   async #readPart(part: IndexedPart, onSeries: (series: PartSeries) => void): Promise<void> {
-    const { log, index, signal, unreadable } = this.#options;
-    const { topic, partition, key } = await this.#addressOf(part);
+    const { index, signal, unreadable } = this.#options;
     const isOwn = await this.#ownershipIn(part);
-    const decoder = new PartDecoder(key);
-    const onAnySeries = (series: PartSeries): void => {
+    const records = await this.#decode(part, (series) => {
       if (isOwn(series)) onSeries(series);
-    };
+    });
+    if (records === part.records || index.isDeleted(part)) return;
+    await index.refresh(signal);
+    if (spanAt(part.level, part.fromMs).toMs > index.trimmedUntilMs)
+      unreadable(`part ${keyOfPart(part)} has ${records} of its ${part.records} records`);
+  }
+
+  /** Checks whether nothing can be read of a part, whoever has written it. */
+  async isGone(part: IndexedPart): Promise<boolean> {
+    return (await this.#decode(part, () => undefined)) === 0;
+  }
+
+  /** Returns the number of records that could be read. */
+  async #decode(part: IndexedPart, onSeries: (series: PartSeries) => void): Promise<number> {
+    const { log, signal } = this.#options;
+    const { topic, partition, key } = await this.#addressOf(part);
+    const decoder = new PartDecoder(key);
     // If only `windows` was made anew, the index names offsets that nobody will write.
     const until = Math.min(part.untilOffset, (await log.bounds(topic, partition)).end);
     for await (const { records } of log.read({ topic, partition, from: part.fromOffset, until, signal })) {
-      for (const record of records) decoder.decode(record, onAnySeries);
+      for (const record of records) decoder.decode(record, onSeries);
     }
     // An aborted read leaves the part incomplete.
     signal.throwIfAborted();
-    if (decoder.records === part.records) return;
-    await index.refresh(signal);
-    if (spanAt(part.level, part.fromMs).toMs > index.trimmedUntilMs)
-      unreadable(`part ${key} has ${decoder.records} of its ${part.records} records`);
+    return decoder.records;
   }
 
   /** A new layout moves the series of clusters. All others stay in their partition. */

@@ -2,6 +2,7 @@ import { isFarAhead } from '@tandem/prometheus/series';
 import type { LostTime } from '@tandem/rules/reads';
 
 import type { StoredCheckpoint } from '../checkpoint/checkpoint.ts';
+import type { NewestPart } from '../long-windows/deleted-parts.ts';
 import { readRetainedFromMs } from '../records/log-start.ts';
 import type { LogAccess } from '../settings.ts';
 
@@ -12,6 +13,7 @@ interface LostHistoryOptions extends LogAccess {
 
 /** Finds out which of a merge partition's results `rollups` no longer has (SPEC.md, "Lost samples"). */
 export class LostHistory {
+  newestPart: NewestPart | undefined;
   readonly #options: LostHistoryOptions;
   /** When the topic was found to be deleted (Unix ms), or 0. It is absent until the first checkpoint. */
   #deletedMs: number | undefined;
@@ -19,12 +21,15 @@ export class LostHistory {
 
   constructor(options: LostHistoryOptions, progress: string | undefined) {
     this.#options = options;
-    this.#deletedMs = progress === undefined ? undefined : Number(progress) || 0;
+    const [deletedMs, fromMs, keepMs = 0] = progress?.split(',').map((text) => Number(text) || 0) ?? [];
+    this.#deletedMs = deletedMs;
+    this.newestPart = fromMs === undefined ? undefined : { fromMs, keepMs };
   }
 
   /** What the partition commits with its offset, which outlasts `rollups`. */
   get progress(): string | undefined {
-    return this.#deletedMs?.toString();
+    if (this.#deletedMs === undefined || this.newestPart === undefined) return this.#deletedMs?.toString();
+    return [this.#deletedMs, this.newestPart.fromMs, this.newestPart.keepMs].join();
   }
 
   /** What the history in memory lacks. */
@@ -47,6 +52,6 @@ export class LostHistory {
     const noticedMs = now();
     const toMs = Math.max(this.#deletedMs ?? 0, retainedFromMs === Infinity ? noticedMs : retainedFromMs);
     const isLost = toMs > Math.max(0, neededMs) && !isFarAhead(toMs, noticedMs);
-    this.#lost = isLost ? { fromMs: 0, lastMs: 0, toMs, noticedMs, isOfHistory: true } : undefined;
+    this.#lost = isLost ? { fromMs: 0, lastMs: 0, toMs, noticedMs, only: 'history' } : undefined;
   }
 }

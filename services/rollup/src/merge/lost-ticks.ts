@@ -1,5 +1,5 @@
 import type { PlannedGroup, PlannedRule } from '@tandem/rules/groups';
-import type { Lane } from '@tandem/rules/lanes';
+import { type Lane, tenantOf } from '@tandem/rules/lanes';
 import { type Lack, lackOf, type LostTime, spanning } from '@tandem/rules/reads';
 
 import { isLossOf, type Loss } from '../records/losses.ts';
@@ -8,6 +8,8 @@ import { isLossOf, type Loss } from '../records/losses.ts';
 export class LostTicks {
   /** The results of rules that the history lacks. */
   ofHistory: LostTime | undefined;
+  /** Returns what a tenant's long windows lack at the present tick. */
+  ofParts: ((tenant: string) => LostTime | undefined) | undefined;
   readonly #byTick = new Map<number, readonly Loss[]>();
 
   note(timeMs: number, losses: readonly Loss[]): void {
@@ -25,7 +27,9 @@ export class LostTicks {
 
   /** Returns what each rule lacks at a tick, unless nothing is lost. */
   lacksOf(planned: PlannedGroup, lane: Lane, timeMs: number): ((rule: PlannedRule) => Lack | undefined) | undefined {
-    const all = [this.of(lane, timeMs), this.ofHistory].filter((lost) => lost !== undefined);
+    const all = [this.of(lane, timeMs), this.ofHistory, this.ofParts?.(tenantOf(lane))].filter(
+      (lost) => lost !== undefined,
+    );
     if (all.length === 0) return undefined;
     return (rule) => all.flatMap((lost) => lackOf(planned, rule, lost, timeMs) ?? [])[0];
   }

@@ -196,6 +196,7 @@ export class MergeRun {
       log,
       signal,
       topics: settings.topics,
+      progress: this.#context.lostHistory,
       owner: { stage: 'history', partition: HISTORY_PARTITION, writer: historyWriterOf(partition) },
       sharedReachMs: longReachOf(versions.offered.flatMap(({ historyLeaves }) => historyLeaves)),
       commit: (records) => {

@@ -3,10 +3,14 @@ import { hasAlertingRules, hasLanePerCluster, isEvaluation, type PlannedGroup } 
 import type { Lane } from '@tandem/rules/lanes';
 import type { LaneOutcome } from '@tandem/rules/merge';
 
+import { lostPartsOf } from '../long-windows/deleted-parts.ts';
+import { hasLongWindows } from '../long-windows/long-windows.ts';
+import { longWindowsIn } from '../past/beginnings.ts';
 import type { Past } from '../past/past.ts';
 import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
 import { encodeRecorded, type RecordAddress, type Recorded } from '../records/rollups.ts';
 import type { GroupState } from './group-state.ts';
+import type { LostTicks } from './lost-ticks.ts';
 import type { MergeContext } from './merge-context.ts';
 import { reportFailures } from './merge-observer.ts';
 import type { MergeOutbox } from './merge-outbox.ts';
@@ -27,6 +31,10 @@ interface RunParts {
 export class TickRecorder {
   readonly #context: MergeContext;
   readonly #run: RunParts;
+  /** The latest tick for which it has read the index of long windows. */
+  #indexReadForMs = -Infinity;
+  /** Those of all groups. */
+  #longWindows: ReturnType<typeof longWindowsIn> | undefined;
 
   constructor(context: MergeContext, run: RunParts) {
     this.#context = context;
@@ -59,10 +67,26 @@ export class TickRecorder {
       await history.prepare(planned, evaluation, isFirst);
     }
     group.lost.ofHistory = this.#context.lostHistory.lost;
+    group.lost.ofParts = await this.#lostParts(planned, timeMs);
     group.fills = await past.filling.at(planned, timeMs);
     const hasConstants = group.isPrimary && !hasLanePerCluster(planned);
     const whole = hasConstants ? this.#context.tenants.complete(evaluation, planned.group.tenant) : evaluation;
     this.#evaluate(group, whole, stopped);
+  }
+
+  async #lostParts(planned: PlannedGroup, timeMs: number): Promise<LostTicks['ofParts']> {
+    const { parts, rules, claim } = this.#context;
+    // A source in another process may have found a deletion at this very tick.
+    if (timeMs > this.#indexReadForMs && hasLongWindows([planned])) {
+      await parts.index.refresh(claim.signal);
+      this.#indexReadForMs = timeMs;
+    }
+    if (parts.index.deletion === undefined) return undefined;
+    // A group without long windows may read the results of any other.
+    const windows = hasLongWindows([planned])
+      ? longWindowsIn([planned])
+      : (this.#longWindows ??= longWindowsIn(rules.groups));
+    return (tenant) => lostPartsOf(parts.index, windows, tenant, timeMs);
   }
 
   #isTurnOf(group: GroupState, evaluation: CompleteEvaluation): boolean {

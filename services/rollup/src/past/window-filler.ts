@@ -9,13 +9,16 @@ import type { Logger } from '@tandem/runtime/telemetry';
 
 import { coverageOf, gapsIn } from '../long-windows/coverage.ts';
 import type { SharedParts } from '../long-windows/long-windows.ts';
-import { LOG_WRITER } from '../long-windows/part-index.ts';
+import { DELETED_STAGE, LOG_WRITER } from '../long-windows/part-index.ts';
 import { PartStore } from '../long-windows/part-store.ts';
 import type { LogAccess } from '../settings.ts';
 import { type Beginnings, longWindowsIn } from './beginnings.ts';
 import { type LogStarts, PastSamples, piecesOf, readLogStarts } from './past-samples.ts';
 import { PastSteps } from './past-steps.ts';
 import { sealedFrom, Wholeness } from './wholeness.ts';
+
+/** A deletion stays on record this much longer, because evaluations may lag behind the clock. */
+const DELETION_MARGIN_MS = 2 * 86_400_000;
 
 /** Fills some of a tenant's windows from a store. It resolves to whether the store had anything. */
 export type StoreFill = (tenant: string, windows: readonly Window[], signal: AbortSignal) => Promise<boolean>;
@@ -100,7 +103,8 @@ export class WindowFiller {
       this.#windows.flatMap((window) => index.coverageOf(window).filter((coverage) => isListing(coverage, window))),
     );
     return index.coverage.flatMap((coverage) => {
-      const { toMs, keepMs } = coverage;
+      const { toMs, stage } = coverage;
+      const keepMs = stage === DELETED_STAGE ? longestMs + DELETION_MARGIN_MS : coverage.keepMs;
       if (toMs !== null) return toMs + Math.max(keepMs, longestMs) < sealedMs ? [index.coverageRemoval(coverage)] : [];
       if (current.has(coverage)) return [];
       return [index.coverageAddition({ ...coverage, toMs: sealedMs }), index.coverageRemoval(coverage)];

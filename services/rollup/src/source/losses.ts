@@ -6,6 +6,7 @@ import { passIn } from '@tandem/rules/lanes';
 import { lackOf, spanning } from '@tandem/rules/reads';
 import { z } from 'zod';
 
+import { NEWEST_PART, type NewestPart } from '../long-windows/deleted-parts.ts';
 import { readRetainedFromMs } from '../records/log-start.ts';
 import { type Loss, LOSSES } from '../records/losses.ts';
 import { type Delivery, USUAL_DELAY_MS } from '../schedule/delivery.ts';
@@ -30,7 +31,12 @@ const RESTORE = z.object({
   resumedMs: z.number(),
 });
 
-const STORED = z.object({ restore: RESTORE.optional(), lost: LOSSES.optional(), activity: ACTIVITY.optional() });
+const STORED = z.object({
+  restore: RESTORE.optional(),
+  lost: LOSSES.optional(),
+  activity: ACTIVITY.optional(),
+  newestPart: NEWEST_PART.optional(),
+});
 
 interface LossesOptions extends Pick<ReplaySource, 'log' | 'claim' | 'settings' | 'present'> {
   readonly observer: { lostTime(loss: Loss): void };
@@ -41,6 +47,7 @@ interface LossesOptions extends Pick<ReplaySource, 'log' | 'claim' | 'settings' 
  * the backup, which shows only as a gap in each sender's samples, because they send again what it had not accepted.
  */
 export class Losses {
+  newestPart: NewestPart | undefined;
   readonly #options: LossesOptions;
   readonly #claimedMs: number;
   #restore: z.infer<typeof RESTORE> | undefined;
@@ -48,18 +55,24 @@ export class Losses {
   #activity: Activity | undefined;
 
   constructor(options: LossesOptions) {
-    const { restore, activity, lost = [] } = STORED.safeParse(JSON.parse(options.claim.progress ?? '{}')).data ?? {};
+    const {
+      restore,
+      activity,
+      newestPart,
+      lost = [],
+    } = STORED.safeParse(JSON.parse(options.claim.progress ?? '{}')).data ?? {};
     this.#options = options;
     this.#claimedMs = options.present.now();
     this.#restore = restore;
     this.#activity = activity;
+    this.newestPart = newestPart;
     this.#known = lost.filter(({ toMs }) => toMs + KEPT_MS > this.#claimedMs);
   }
 
   /** What the source commits with its offset. */
   get stored(): z.infer<typeof STORED> {
     const lost = this.#known.length === 0 ? undefined : [...this.#known];
-    return { restore: this.#restore, lost, activity: this.#activity };
+    return { restore: this.#restore, lost, activity: this.#activity, newestPart: this.newestPart };
   }
 
   /**

@@ -161,6 +161,7 @@ export class SourcePartition {
       ...parts,
       log,
       topics: settings.topics,
+      progress: this.#losses,
       owner: { stage: 'source', partition: claim.partition },
       commit: (records) => this.#commits.midway(records),
       signal: claim.signal,
