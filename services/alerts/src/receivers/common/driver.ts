@@ -13,7 +13,7 @@ import type { CommonConfig, OpenContext, ReceiverType } from './receiver-type.ts
 import { type RenderContext, Renderer } from './renderer.ts';
 import { Refusal } from './response.ts';
 import { describeCause, PartialDelivery, SendError } from './send-error.ts';
-import { describeFailure } from './template-failure.ts';
+import { describeFailure, standInFor } from './template-failure.ts';
 import { VENDORS } from './vendors.ts';
 
 /** Alertmanager counts these as `other`, except for the types that list them in `detailedReasons`. */
@@ -109,12 +109,16 @@ export class Driver implements Integration {
   #render(notification: Notification): Rendered {
     const { config } = this.#channel;
     const tolerance = this.#definition.toleratesTemplateErrors ? 'all' : 'late';
-    const renderer = new Renderer(notification, this.#context, config.max_alerts, tolerance);
+    const context: RenderContext = {
+      ...this.#context,
+      standInFor: (source) => standInFor(source, this.#definition.type, config),
+    };
+    const renderer = new Renderer(notification, context, config.max_alerts, tolerance);
     try {
       const message = renderFitted(this.#definition, config, renderer);
       const described = renderer.errors.map((error) => this.#context.redactor.redact(describeFailure(error, config)));
       const errors = [...new Set(described)].map((error) => oneLine(error));
-      for (const error of errors) renderer.warn(`a field ends where its template failed: ${error}`);
+      for (const error of errors) renderer.warn(`a field is incomplete, because its template failed: ${error}`);
       return { message, errors };
     } catch (error) {
       throw error instanceof SendError ? error : renderFailure(error);

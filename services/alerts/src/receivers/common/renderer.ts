@@ -21,6 +21,8 @@ export interface RenderContext {
   readonly externalUrl: string;
   /** Reports something that does not stop the notification. */
   readonly warn: (message: string) => void;
+  /** Returns the template that replaces one which has failed before any text. Without it, the tolerance decides. */
+  readonly standInFor?: ((source: string) => string) | undefined;
 }
 
 /**
@@ -44,6 +46,7 @@ export class Renderer {
   readonly errors: TemplateError[] = [];
   readonly #templates: Templates;
   readonly #tolerance: Tolerance;
+  readonly #standInFor: RenderContext['standInFor'];
   readonly #listener: RenderListener = {
     accepts: (error, hasPrinted) => this.#tolerates(error, hasPrinted),
     doubts: (doubt) => this.#report(doubt),
@@ -61,6 +64,7 @@ export class Renderer {
     this.warn = context.warn;
     this.#templates = context.templates;
     this.#tolerance = tolerance;
+    this.#standInFor = context.standInFor;
   }
 
   get data(): TemplateData {
@@ -78,19 +82,27 @@ export class Renderer {
 
   /** A field that a chat displays needs its `markup`. URLs, channels and other identifiers have none. */
   readonly text = (source: string, markup?: Markup): string =>
-    this.#orEmpty(source, (data) => this.#templates.text(source, data, markup, this.#listener));
+    this.#orStandIn(source, (each) =>
+      this.#orEmpty(each, (data) => this.#templates.text(each, data, markup, this.#listener)),
+    );
 
   /** For a field that says where a message goes, or that a program parses. A part of it would be worse than none. */
   readonly whole = (source: string): string => this.#orEmpty(source, (data) => this.#templates.text(source, data));
 
   readonly html = (source: string, markup?: 'mentions'): string =>
-    this.#templates.html(source, this.data, markup, this.#listener);
+    this.#orStandIn(source, (each) => this.#templates.html(each, this.data, markup, this.#listener));
 
-  readonly structure = (value: AnyValue): Structure => this.#templates.structure(value, this.data, this.#listener);
+  readonly structure = (value: AnyValue): Structure =>
+    this.#templates.structure(value, this.data, {
+      ...this.#listener,
+      accepts: (error, hasPrinted) => this.#tolerates(error, hasPrinted || this.#standInFor !== undefined),
+    });
 
   /** Like `structure`, for a body. If one template makes all of it, an error leaves nothing that could be parsed. */
   readonly document = (value: AnyValue): Structure =>
-    typeof value === 'string' ? this.#templates.structure(value, this.data) : this.structure(value);
+    typeof value === 'string'
+      ? this.#templates.structure(value, this.data)
+      : this.#templates.structure(value, this.data, this.#listener);
 
   readonly textValues = (sources: ReadonlyMap<string, string>): ReadonlyMap<string, string> =>
     new Map([...sources].map(([name, source]) => [name, this.text(source)]));
@@ -106,6 +118,16 @@ export class Renderer {
     if (fitted !== text) this.warn(`${field} was truncated to ${max} ${unit}`);
     return fitted;
   };
+
+  #orStandIn(source: string, render: (source: string) => string): string {
+    try {
+      return render(source);
+    } catch (error) {
+      if (!(error instanceof TemplateError) || this.#standInFor === undefined) throw error;
+      this.errors.push(error);
+      return render(this.#standInFor(source));
+    }
+  }
 
   #orEmpty(source: string, render: (data: TemplateData) => string): string {
     try {

@@ -228,7 +228,7 @@ describe('delivery', () => {
 
   it.each([
     [{ from: 'a@example.org, b@example.org' }, 'exactly one address'],
-    [{ html: '{{ template "missing" . }}' }, 'missing'],
+    [{ to: '{{ template "missing" . }}' }, 'missing'],
     [{ tls_config: { ca_file: 'missing.crt' } }, 'missing.crt'],
   ])('fails for good with %j, and sends no partial mail', async (settings, text) => {
     const { send, mails } = await setUp(settings);

@@ -32,6 +32,21 @@ describe('pagerduty', () => {
     expect(await send()).toMatchObject({ outcome, reason });
   });
 
+  it('sends a valid event although its fields call templates that are not defined', async () => {
+    const [source, severity, group, note] = [1, 2, 3, 4].map((number) => `{{ template "absent${number}" . }}`);
+    const { send, service } = await rig('pagerduty', {
+      routing_key: SECRET,
+      source,
+      severity,
+      group,
+      details: { note },
+    });
+    expect(await send({ alerts: [flushedAlert({ alertname: 'Down' })] })).toMatchObject({ templateErrors: 4 });
+    expect(JSON.parse(service.received[0]?.body ?? '')).toMatchObject({
+      payload: { source: 'FIRING Down', severity: 'error' },
+    });
+  });
+
   it('keeps a label that looks like YAML as text', async () => {
     const { send, service } = await rig('pagerduty', {
       service_key: SECRET,

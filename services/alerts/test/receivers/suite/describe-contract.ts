@@ -134,8 +134,16 @@ export function describeContract(contract: Contract): void {
       ]);
     });
 
-    if (!contract.toleratesTemplateErrors) {
-      it('sends nothing if a template fails before it has printed anything', async () => {
+    if (!contract.toleratesTemplateErrors && typeof templated === 'string') {
+      it('sends a plain text if a template fails before it has printed anything', async () => {
+        const { send, service } = await rig(type, broken, answer);
+        expect(await send()).toMatchObject({ outcome: 'sent', answer: expect.stringContaining('absent') });
+        expect(JSON.stringify(service.received)).toMatch(/FIRING(?: |\+|%20)\w/u);
+      });
+    }
+
+    if (type === 'webhook') {
+      it('sends nothing if a template of its payload fails before it has printed anything', async () => {
         const { send, service } = await rig(type, broken, answer);
         expect(await send()).toMatchObject({ outcome: 'failed', message: expect.stringContaining('absent') });
         expect(service.received).toEqual([]);
