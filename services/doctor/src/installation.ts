@@ -40,7 +40,7 @@ export interface OpenLog {
 }
 
 export interface Inspected {
-  /** It is set in spite of problems if those are only files that cannot be read. */
+  /** It is set in spite of problems if those are only files that cannot be read, or if a last good version is known. */
   readonly loaded: Loaded | undefined;
   readonly problems: readonly string[];
 }

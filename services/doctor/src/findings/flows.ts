@@ -20,6 +20,11 @@ const STOPPED_SECONDS = 15;
 /** Forward logs that a target is behind from the same lag. */
 const BEHIND_SECONDS = 60;
 
+const TURNED_AWAY = failing(
+  'No sample has been accepted for over two minutes, because the log has refused them.',
+  'Senders try again by themselves. If the log is still in trouble, another finding says why.',
+);
+
 /** The arrows of the overview. */
 export interface Flows {
   readonly ingest: JudgedFlow;
@@ -55,6 +60,12 @@ function ingestFlow(facts: Facts): JudgedFlow {
     return { flow: { ...flow, health }, findings: [{ health, problem, remedy: CHECK_RELABELING, link: '#/system' }] };
   }
   if (silence < UNHEARD_SECONDS) return { flow: { ...flow, health: quiet === Infinity ? 'idle' : 'ok' }, findings: [] };
+  // A sender that the log has turned away has been heard.
+  const turnedAway = seriesOf(facts.instances, 'tandem_ingest_refused_requests_total').filter(({ labels }) =>
+    labels['reason']?.startsWith('log-'),
+  );
+  if (quietSeconds(turnedAway) < UNHEARD_SECONDS)
+    return { flow: { ...flow, health: 'failing' }, findings: [TURNED_AWAY] };
   const health = quiet === Infinity && facts.senders.clusters === 0 ? 'warning' : 'failing';
   const finding: Finding = {
     health,

@@ -29,7 +29,9 @@ export class FindingsLog {
     for (const [key, { problem, seenAtMs }] of this.#open) {
       if (Math.abs(nowMs - seenAtMs) < ENDED_AFTER_MS) continue;
       this.#open.delete(key);
-      this.#logger.info({ problem }, 'problem has ended');
+      // A target that was behind has not recovered if it has now stopped, so only a subject without findings has.
+      const goesOn = findings.some((other) => subjectOf(other.problem) === subjectOf(problem));
+      this.#logger.info({ problem }, goesOn ? 'problem has changed' : 'problem has ended');
     }
   }
 
@@ -42,4 +44,9 @@ export class FindingsLog {
 /** A count of clusters, a clock's lead or a backlog's progress changes while the problem stays the same. */
 function keyOf({ health, problem }: Finding): string {
   return `${health} ${problem.replace(/^\d+ /u, '').replace(/, (?:by|and is complete up to) [^)]*/u, '')}`;
+}
+
+/** Returns the words before the verb, such as `Target mimir` or `The log`. A problem without one is its own subject. */
+function subjectOf(problem: string): string {
+  return problem.replace(/ (?:is|has|in|cannot) .*/su, '');
 }

@@ -111,6 +111,7 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['a first start', { ...running(UNHEARD, { startedAtMs: NOW_MS - 5000 }), ...NO_SENDERS }, 'idle: Tandem is running, and waits for samples.'],
   ['a first start that nobody sends to', { ...running(UNHEARD), ...NO_SENDERS }, 'warning: No sender has been heard since ingest started.'],
   ['a restart that nobody sends to', running(UNHEARD), 'failing: No sender has been heard since ingest started.'],
+  ['senders that a full log has refused', running({ ...UNHEARD, tandem_ingest_refused_requests_total: [{ labels: { reason: 'log-full' }, quiet: 20 }] }), 'failing: No sample has been accepted for over two minutes, because the log has refused them.'],
   ['senders that stop', { ...running({ ...UNHEARD, tandem_ingest_samples_total: [{ quiet: 120 }] }), ...SILENT_PAIR }, 'failing: No sender has been heard for over two minutes.'],
   ['one cluster that stops', SILENT_PAIR, 'failing: Cluster c has gone silent.'],
   ['no dedup', { ...running({}, { services: ['ingest', 'forward'] }), ...SILENT_PAIR }, 'failing: No instance of dedup is running, so nothing new reaches the targets.'],

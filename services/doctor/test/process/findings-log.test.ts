@@ -36,6 +36,16 @@ test('a finding that comes and goes, or whose figure changes, is logged once', (
   expect(logged({ 0: at(5), 29: [], 30: at(6) })).toHaveLength(2);
 });
 
+test.each([
+  ['Target a is behind.', 'Target a has stopped: it cannot be reached.', 'changed'],
+  ['The log has room for less than an hour.', 'The log in /data is full.', 'changed'],
+  ['Target a is behind.', 'Target b has stopped.', 'ended'],
+])('when "%s" gives way to "%s", it has %s', (before, after, outcome) => {
+  expect(logged({ 0: [warning(before)], 30: [warning(after)] }).at(-1)).toBe(
+    `info | problem has ${outcome} | ${before}`,
+  );
+});
+
 test('a backlog that moves on has not ended', () => {
   const upTo = (timeMs: number): Finding[] => [
     warning(`Cluster c has fallen behind, and is complete up to ${new Date(timeMs).toISOString()}.`),

@@ -8,6 +8,8 @@ import { backlogShare, laggingConsumers } from '../../setup/log/space.ts';
 const FILLING = { from: 1 / 2, until: 1 / 4 };
 /** Behind a slow store the log is full on and off, which is one trouble. */
 const STILL_FULL_MS = 60_000;
+/** When a store returns, the senders' own backlogs arrive at once. Dedup and rollup get this long to take them. */
+const CATCH_UP_MS = 60_000;
 const REMEDY = 'Bring it back or remove it from the configuration, or enlarge the volume or storage.max_size.';
 
 /** Decides when the embedded log pages. Forward's process knows the consumers best, and ingest's is the one that refuses. */
@@ -15,6 +17,8 @@ export class LogTroubles {
   readonly #config: Pick<TandemConfig, 'storage' | 'stream'>;
   readonly #services: readonly string[];
   #isFilling = false;
+  /** Since when each consumer has been among those that fill the log. */
+  #laggingSinceMs = new Map<string, number>();
   #full: { readonly atMs: number; readonly troubles: readonly Trouble[] } | undefined;
 
   constructor(config: Pick<TandemConfig, 'storage' | 'stream'>, services: readonly string[]) {
@@ -29,10 +33,18 @@ export class LogTroubles {
     const consumers = this.#isFilling && usage.isDiskExhausted !== true ? laggingConsumers(usage, prefix) : [];
     if (usage.isFull) this.#full = { atMs: nowMs, troubles: this.#ofFullLog(consumers) };
     else if (nowMs - (this.#full?.atMs ?? nowMs) >= STILL_FULL_MS) this.#full = undefined;
+    const blamed = this.#blame(consumers, nowMs);
     return [
-      ...(this.#services.includes('forward') ? consumers.map((consumer) => this.#ofBacklog(consumer)) : []),
+      ...(this.#services.includes('forward') ? blamed.map((consumer) => this.#ofBacklog(consumer)) : []),
       ...(this.#services.includes('ingest') ? (this.#full?.troubles ?? []) : []),
     ];
+  }
+
+  #blame(consumers: readonly string[], nowMs: number): readonly string[] {
+    this.#laggingSinceMs = new Map(consumers.map((each) => [each, this.#laggingSinceMs.get(each) ?? nowMs]));
+    return [...this.#laggingSinceMs]
+      .filter(([consumer, sinceMs]) => !/^(?:dedup|rollup)/u.test(consumer) || nowMs - sinceMs >= CATCH_UP_MS)
+      .map(([consumer]) => consumer);
   }
 
   #ofBacklog(consumer: string): Trouble {

@@ -7,7 +7,9 @@ const FILLING = 'TandemLogFilling critical forward to store';
 const FULL = 'TandemLogFull critical forward to store';
 
 /** The backlog in a log with room for 1,000 bytes, and whether senders are refused. Looks are 30 seconds apart. */
-type Look = readonly [backlog: number, isFull?: boolean];
+type Look = readonly [backlog: number, isFull?: boolean, group?: string];
+
+const OF_DEDUP: Look = [600, false, 'dedup'];
 
 test.each<[string, readonly Look[], readonly string[]]>([
   ['a backlog under half of the room pages nobody', [[499]], []],
@@ -17,13 +19,15 @@ test.each<[string, readonly Look[], readonly string[]]>([
   ['a full log pages again', [[1000, true]], [FILLING, FULL]],
   ['a moment of room does not end that', [[1000, true], [950]], [FILLING, FULL]],
   ['a minute does', [[1000, true], [950], [900]], [FILLING]],
+  ['dedup is not blamed for the rush after a store has returned', [[900], OF_DEDUP, OF_DEDUP], []],
+  ['it is after a minute', [OF_DEDUP, OF_DEDUP, OF_DEDUP], ['TandemLogFilling critical dedup']],
   ['a store that keeps up is not blamed for a full disk', [[10, true]], ['TandemLogFull critical']],
 ])('%s', (_, looks, expected) => {
   const troubles = new LogTroubles(configFromText(''), ['ingest', 'forward']);
-  const seen = looks.map(([bytes, isFull = false], index) => {
+  const seen = looks.map(([bytes, isFull = false, group = 'forward.store'], index) => {
     const sizes = { bytes, appendedBytes: bytes, undeliveredBytes: bytes };
     const topics = [
-      { topic: 'tandem.deduped', ...sizes, oldestMs: 0, reachesBackToMs: 0, waitsFor: ['tandem.forward.store'] },
+      { topic: 'tandem.deduped', ...sizes, oldestMs: 0, reachesBackToMs: 0, waitsFor: [`tandem.${group}`] },
     ];
     return troubles.at(index * 30_000, {
       bytes,
