@@ -2,7 +2,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { launchTandem, runTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
+import { httpOk, launchTandem, runTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
 
 import { write } from '../../harness/load/write-request.ts';
 import { PageSink } from '../../harness/servers/page-sink.ts';
@@ -56,6 +56,8 @@ test('a start with a mistake in each kind of file runs their last good versions,
   await until(async () => (await get('/api/v1/rules')).includes('sum(up)'), { what: 'the last good rules' });
   for (const files of kinds) await pager.untilTold({ alertname: 'TandemFileRefused', files });
   expect((await get('/metrics')).match(/^\w+_last_reload_successful 0$/gmu)).toHaveLength(2);
+  const doctor = await runTandem(['doctor', '--config.file=up.yaml'], { cwd: folder.path });
+  expect(doctor.output).toMatch(/FAILING +configuration.*lgo.* target store: /su);
 
   await Promise.all([put('up.yaml', config), put('rules.yml', RULES), put('title.tmpl', TEMPLATE)]);
   for (const files of kinds) await pager.untilTold({ alertname: 'TandemFileRefused', files }, 'resolved');
@@ -72,6 +74,20 @@ test('without a good version only the rules stop, and they return once they are 
 
   await put('rules.yml', RULES);
   await until(async () => (await get('/api/v1/rules')).includes('sum(up)'), { what: 'the mended rules' });
+});
+
+test('a separate rollup without a good version pages, and is not ready until its rules are mended', async () => {
+  await put('own-rules.yml', BAD_RULES);
+  const config = 'stream: { partitions: 1 }\nreload: { poll_interval: 1s }\nrollup: { rule_files: [own-rules.yml] }';
+  const rollup = await launchTandem({ command: 'rollup', dir: folder.path, config, untilReady: false });
+  try {
+    await until(async () => (await get('/api/v2/alerts')).includes('own-rules.yml'), { what: 'its alert' });
+    expect(await httpOk(`${rollup.url}/-/ready`)).toBe(false);
+    await put('own-rules.yml', RULES);
+    await until(() => httpOk(`${rollup.url}/-/ready`), { what: 'the mended rules' });
+  } finally {
+    await rollup.stop();
+  }
 });
 
 test('a first start with a mistake exits with it', async () => {

@@ -54,6 +54,8 @@ export async function composeProcess(options: ProcessOptions): Promise<TandemPro
   server.addReadiness('process', () => (app.state === 'running' ? undefined : `the process is ${app.state}`));
   server.addReadiness('kafka', health.readiness);
   server.addReadiness('disk', health.diskReadiness);
+  // A rollup without rules stays up only to page. A rollout must not take it for one that works.
+  if (services.length === 0) server.addReadiness('files', () => 'the rule files are invalid');
   return assembled;
 }
 

@@ -37,14 +37,13 @@ export class JobFiles {
   /**
    * Reads the files before anything is opened, and returns the services that can run.
    *
-   * @throws {CommandExit} 2 if a file is invalid at the first start, or if no service is left
+   * @throws {CommandExit} 2 if a file is invalid at the first start
    */
   async load<Name extends string>(services: readonly Name[], logger: Logger): Promise<readonly Name[]> {
     await this.#read(services, logger);
     const usable = services.filter((name) => !this.#stopped.has(name));
     const [error] = this.#stopped.values();
-    if (this.#stopped.size > 0 && (usable.length === 0 || !(await hasRunBefore(this.config.loaded.config))))
-      throw error;
+    if (this.#stopped.size > 0 && !(await hasRunBefore(this.config.loaded.config))) throw error;
     return usable;
   }
 

@@ -7,19 +7,20 @@ import { LogTroubles } from './log-troubles.ts';
 import type { BuiltServices, ServiceOptions } from './service-parts.ts';
 
 interface PagesOptions
-  extends Pick<ServiceOptions, 'services' | 'defaultAddress' | 'isTls'>, Pick<BuiltServices, 'putAlerts'> {
+  extends Pick<ServiceOptions, 'services' | 'defaultAddress' | 'isTls' | 'files'>, Pick<BuiltServices, 'putAlerts'> {
   readonly log: RepartitionedLog;
   readonly config: () => TandemConfig;
 }
 
 /** Says what a process of the pipeline pages for, and whom. */
 export function pipelinePages(options: PagesOptions): TroubleSource {
-  const { log, config, services, putAlerts } = options;
+  const { log, config, services, putAlerts, files } = options;
+  const isRollup = services.includes('rollup') || files?.rules.refusal !== undefined;
   const embedded = embeddedDriverOf(log);
   const ofLog = new LogTroubles(config(), services);
   const throughLog: TroubleSource['findOwn'] = async () => {
     // Kafka's ACLs let only a rollup with alerting rules write alerts.
-    if (embedded === undefined && !(services.includes('rollup') && config().rollup.alerting.enabled)) return [];
+    if (embedded === undefined && !(isRollup && config().rollup.alerting.enabled)) return [];
     const { findOwnService } = await import('./own-alerts-service.ts');
     return findOwnService({ log, config, isLocal: false, isExpected: false });
   };
