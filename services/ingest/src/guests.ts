@@ -42,7 +42,10 @@ const MAX_HOSTS = 8;
 export class Guests {
   /** In the order of their last request. */
   readonly #byName = new Map<string, Known>();
-  readonly #alertsTarget = targetOfAlerts();
+  /** `ALERTS` often has a request to itself, in which no host shows. */
+  readonly #alertsTarget = targetOfName('ALERTS');
+  /** An `up` without `job` or `instance` does not say which series were scraped with it, so it stands for any. */
+  readonly #anyTarget = targetOfName('up');
   #remembered = 0;
 
   /** Learns from the parts of one request, and returns those that hold only guests. */
@@ -102,9 +105,10 @@ export class Guests {
     // Behind a relay, a cluster that drops `up` looks like a guest of any other with the same targets.
     if (isRelayed && scraped.size === 0) return;
     const isSmaller = named.samples < host.samples;
+    const mayScrapeAny = !isRelayed && host.known.scraped.has(this.#anyTarget);
     for (const target of named.targets) {
       const isMostlyHosts = isSmaller && host.targets.has(target) && !scraped.has(target);
-      if (isMostlyHosts || host.known.scraped.has(target)) this.#add(foreign, target);
+      if (isMostlyHosts || mayScrapeAny || host.known.scraped.has(target)) this.#add(foreign, target);
     }
     if (!isSmaller || foreign.size === 0) return;
     // The host's rules pass the label on to their results.
@@ -143,9 +147,9 @@ export class Guests {
   }
 }
 
-/** `ALERTS` often has a request to itself, in which no host shows. */
-function targetOfAlerts(): number {
-  const series = { labels: [{ name: '__name__', value: 'ALERTS' }], samples: [{ timestampMs: 0, value: 1 }] };
+/** Returns the target of a metric's series that lack `job` or `instance`. */
+function targetOfName(metric: string): number {
+  const series = { labels: [{ name: '__name__', value: metric }], samples: [{ timestampMs: 0, value: 1 }] };
   const runs = targetRuns('v1', encode('v1', [series]), null);
   return runs.ok ? upKeyOf(runs.keys[0] ?? NaN) : NaN;
 }

@@ -55,6 +55,13 @@ describe.each<Protocol>(['v1', 'v2'])('guests in %s', (protocol) => {
     expect(guestsAfter(first, [recorded, ...HOST], [recorded])).toEqual(['other']);
   });
 
+  test('are found when their sender drops the label job, unless a relay sends them', () => {
+    const request = [result('host', 'up'), result('other', 'items')];
+    expect(guestsAfter(request)).toEqual(['other']);
+    expect(guestsAfter(request, [result('other', 'items')])).toEqual(['other']);
+    expect(guestsAfter([result('other', 'up'), { ...result('other', 'up'), replica: 'b' }], request)).toEqual([]);
+  });
+
   test('do not include what a cluster sends itself, even without up', () => {
     expect(guestsAfter([...ABOUT_OTHER, ...HOST], scraped('other', 'node', ['load']))).toEqual([]);
     expect(guestsAfter([result('other', 'ALERTS')])).toEqual([]);
