@@ -26,6 +26,8 @@ interface Silence {
   readonly fromMs: number;
   /** The length that was last stored, if the cluster is silent. */
   readonly storedMs: number | undefined;
+  /** Whether it began under an earlier owner, which had not yet stored it. */
+  readonly isInherited: boolean;
 }
 
 /**
@@ -58,6 +60,8 @@ export class ClusterSilences {
   readonly #byId = new Map<string, Silence>();
   #nowMs = -Infinity;
   #lookedAtMs = -Infinity;
+  /** The log time at which active time began, Unix ms. */
+  #beganAtMs: number | undefined;
 
   /** The log time up to which everything has been read, Unix ms. */
   get nowMs(): number {
@@ -66,7 +70,12 @@ export class ClusterSilences {
 
   /** Continues a silence that an earlier owner has stored. */
   restore(clusterId: string, state: Watched, storedMs: number | undefined): void {
-    this.#byId.set(clusterId, { aliveAtMs: aliveAtOf(state), fromMs: -(storedMs ?? 0), storedMs });
+    this.#byId.set(clusterId, {
+      aliveAtMs: aliveAtOf(state),
+      fromMs: -(storedMs ?? 0),
+      storedMs,
+      isInherited: storedMs === undefined,
+    });
   }
 
   forget(clusterId: string): void {
@@ -83,6 +92,7 @@ export class ClusterSilences {
   advance(nowMs: number): boolean {
     if (isFarAhead(this.#nowMs, nowMs)) this.#nowMs = this.#lookedAtMs = -Infinity;
     this.#nowMs = Math.max(this.#nowMs, nowMs);
+    this.#beganAtMs ??= nowMs;
     this.#time.advance(this.#nowMs);
     if (this.#nowMs < this.#lookedAtMs + LOOK_MS) return false;
     this.#lookedAtMs = this.#nowMs;
@@ -96,15 +106,25 @@ export class ClusterSilences {
     if (known === undefined || hasSpoken(state, known)) {
       const atMs = aliveAtOf(state);
       const fromMs = elapsedMs - ActiveTime.counted(this.#nowMs - atMs);
-      this.#byId.set(clusterId, { aliveAtMs: atMs, fromMs, storedMs: undefined });
+      this.#byId.set(clusterId, { aliveAtMs: atMs, fromMs, storedMs: undefined, isInherited: fromMs < 0 });
       return known?.storedMs !== undefined;
     }
     const silentMs = Math.floor(elapsedMs - known.fromMs);
     const { storedMs } = known;
     const dueMs = storedMs === undefined ? ownSilentAfterMs(state, announceMs) : storedMs * (1 + GROWTH);
     if (silentMs <= dueMs) return false;
-    this.#byId.set(clusterId, { ...known, storedMs: silentMs });
+    const fromMs = known.isInherited ? this.#inheritedFromMs(known, dueMs) : known.fromMs;
+    this.#byId.set(clusterId, { ...known, fromMs, storedMs: Math.floor(elapsedMs - fromMs), isInherited: false });
     return true;
+  }
+
+  /**
+   * Dates a silence back to before the takeover. If clusters are silent after 45 s, the earlier owner has listened for
+   * at most that long. A gap of over 90 s was therefore mostly an outage of Tandem, and does not count.
+   */
+  #inheritedFromMs({ aliveAtMs: atMs, fromMs }: Silence, pauseMs: number): number {
+    const gapMs = (this.#beganAtMs ?? atMs) - atMs;
+    return gapMs > 2 * pauseMs ? fromMs : Math.min(fromMs, -Math.min(gapMs, pauseMs));
   }
 }
 

@@ -31,7 +31,8 @@ interface Entry {
 
 /** Silent agents stay for a day, so this is well above the number of clocks in a partition. */
 const MAX_AGENTS = 8192;
-const STORED_EVERY_MS = 60_000;
+/** A new owner counts a silence from the stored request, so it can page this much too early. */
+const STORED_EVERY_MS = 15_000;
 
 /**
  * Keeps the state of single agents, each in the partition of its cluster's key (SPEC.md, "Single

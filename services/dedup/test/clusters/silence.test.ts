@@ -132,6 +132,20 @@ describe.each([
     expect((await site.silencesOf('us')).filter((silence) => silence !== undefined)).toEqual([]);
   });
 
+  test.each([
+    ['includes the time before a restart that came before the verdict', 125, 160, 60],
+    ['leaves out a long outage of Tandem', 400, 460, 60],
+  ])('has a silence that %s', async (_what, startsAt, until, expected) => {
+    await stopAt100();
+    await site.passTo(125);
+    await site.stop();
+    site.second = startsAt;
+    await site.start();
+    await site.passTo(until + 10);
+    expect(await site.silenceOf('eu')).toBeGreaterThanOrEqual(expected);
+    expect(await site.silenceOf('eu')).toBeLessThanOrEqual(expected + 25);
+  });
+
   test.each(['is stopped', 'cannot receive'])('is not silent because Tandem %s', async (outage) => {
     await stopAt100();
     site.intervals.clear();

@@ -8,8 +8,6 @@ import { backAt, type Cluster, END, hasStopped, RETIRED_AFTER, RETIRED_AGAIN_AFT
 
 /** A silence is paged after this many seconds. Until then, alerts wait for its end. */
 const SILENT_AFTER = 120;
-/** Dedup has stored a silence after this many seconds. */
-const STORED_AFTER = 60;
 const MOMENTS = Array.from({ length: END / STEP }, (_, step) => (step + 1) * STEP);
 
 export function* judgeSilence(run: DifferentialRun): Iterable<Difference> {
@@ -27,17 +25,11 @@ function* unannouncedHolds(run: DifferentialRun): Iterable<Difference> {
       const wanted = changes.findLast(({ at }) => at + PROMPT < now);
       const isOwed = wanted !== undefined && wanted.at > (last?.at ?? 0) && wanted.isFiring !== Boolean(last?.isFiring);
       if (!isOwed || isRetiredAt(now, cluster) || isCalledSilent(name, now, run.pages)) return false;
-      const since = cluster !== undefined && isAwayAt(now, cluster) ? countedFrom(cluster, run) : wanted.at;
+      const since = cluster !== undefined && isAwayAt(now, cluster) ? cluster.from : wanted.at;
       return now > since + SILENT_AFTER + PROMPT;
     });
     if (heldAt !== undefined) yield { what: `${alert} is held at ${heldAt} s, and no page says that it is silent` };
   }
-}
-
-/** A restart begins the count anew if the silence has not been stored yet. */
-function countedFrom({ from }: Cluster, { edits }: DifferentialRun): number {
-  const restarts = edits.filter(({ by }) => by === 'restart');
-  return restarts.reduce((since, { at }) => (at > since && at <= since + STORED_AFTER ? at : since), from);
 }
 
 function* falseSilences({ pages, clusters }: DifferentialRun): Iterable<Difference> {
