@@ -1,6 +1,6 @@
 // Programs outside Jest import this file too, so nothing here may import @jest/globals. See ./suites.ts for that.
 export { VirtualClock } from './clock.ts';
-export { DOCKER, DOCKER_COMPOSE, IMAGE_COMMIT, laneEngine } from './containers/lane.ts';
+export { DOCKER, DOCKER_COMPOSE, HELM, IMAGE_COMMIT, laneEngine } from './containers/lane.ts';
 export { acquireBinary, findBinary, type Program, program, TOOLS_CACHE } from './launch/binary.ts';
 export { type Certificates, createCertificates, issueCertificate, type KeyPair } from './launch/certificates.ts';
 export { withFileLock } from './launch/file-lock.ts';

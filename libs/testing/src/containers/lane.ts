@@ -3,6 +3,7 @@ import type { Requirement } from '../launch/requirement.ts';
 
 export const DOCKER: Program = { binary: 'docker', condaPackage: 'docker-cli' };
 export const DOCKER_COMPOSE: Program = { binary: 'docker-compose', condaPackage: 'docker-compose=5' };
+export const HELM: Program = { binary: 'helm', condaPackage: 'kubernetes-helm=4' };
 
 /** The lane builds the image `tandem` with this as `TANDEM_COMMIT`. */
 export const IMAGE_COMMIT = '0123456789abcdef0123456789abcdef01234567';
@@ -16,5 +17,5 @@ export const laneEngine: Requirement = {
   acquire: () =>
     process.env['DOCKER_HOST'] === `unix://${ENGINE_SOCKET}`
       ? Promise.resolve()
-      : Promise.reject(new Error('run this file with "npm test -- --lane=containers"')),
+      : Promise.reject(new Error('run this file through "npm test", which starts its engine')),
 };

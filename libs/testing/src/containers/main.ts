@@ -9,12 +9,16 @@ import { nodeExporter } from '../peers/exporters.ts';
 import { ROOT, say } from '../runner/command.ts';
 import { withExtraCertificates } from '../runner/extra-certificates.ts';
 import { runInForeground } from './foreground.ts';
-import { DOCKER, DOCKER_COMPOSE, IMAGE_COMMIT } from './lane.ts';
+import { DOCKER, DOCKER_COMPOSE, HELM, IMAGE_COMMIT } from './lane.ts';
 import { installPodman, isolated, mustRun, Podman } from './podman.ts';
 import { withStandIns } from './stand-ins.ts';
 
 /** Nothing can be installed beside the engine, where there is no network. */
-const USED_BY_TESTS = [program({ binary: 'prometheus', debianPackage: 'prometheus', packaged: true }), nodeExporter];
+const USED_BY_TESTS = [
+  program({ binary: 'prometheus', debianPackage: 'prometheus', packaged: true }),
+  nodeExporter,
+  program(HELM),
+];
 
 try {
   process.exitCode = await main(process.argv.slice(2));

@@ -41,7 +41,8 @@ export async function runFiles(files: readonly string[], flags: readonly string[
  */
 async function runInPool(files: readonly string[], flags: readonly string[]): Promise<Result[]> {
   const apart = inLanes(files, ['chaos', 'release']).filter((file) => file.includes('/namespaces/'));
-  const others = files.filter((file) => !apart.includes(file));
+  const inContainers = inLanes(files, ['release']).filter((file) => file.includes('/containers/'));
+  const others = files.filter((file) => !apart.includes(file) && !inContainers.includes(file));
   const runInOwnNetworks = async (): Promise<Result[]> => [
     ...(await runJest(inLanes(files, ['containers']), { workers: 1, flags, wrap: withContainerEngine })),
     ...(await runInOwnNamespaces(inLanes(apart, ['chaos']), flags)),
@@ -51,8 +52,12 @@ async function runInPool(files: readonly string[], flags: readonly string[]): Pr
     runOnSharedServers(inLanes(others, ['integration', 'e2e', 'chaos', 'release']), flags),
     runInOwnNetworks(),
   ]);
-  // These come last, because their three brokers would starve those of the other files.
-  return [...results, await runInOwnNamespaces(inLanes(apart, ['release']), flags)].flat();
+  // These come last, because their brokers and pods would starve those of the other files.
+  return [
+    ...results,
+    await runInOwnNamespaces(inLanes(apart, ['release']), flags),
+    await runJest(inContainers, { workers: 1, flags, wrap: withContainerEngine }),
+  ].flat();
 }
 
 /** Where the machine cannot make namespaces, the files run without them, and their requirement says why. */

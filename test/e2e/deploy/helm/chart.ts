@@ -1,12 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { acquireBinary, program, ROOT, runToEnd, tempDir } from '@tandem/testing';
+import { acquireBinary, HELM, program, ROOT, runToEnd, tempDir } from '@tandem/testing';
 import { parseAllDocuments } from 'yaml';
 
 import type { Manifest } from './manifests.ts';
 
-const HELM = { binary: 'helm', condaPackage: 'kubernetes-helm=4' };
 export const helm = program(HELM);
 
 export const HELM_FOLDER = join(ROOT, 'deploy', 'helm');

@@ -10,18 +10,28 @@ export interface Manifest {
 }
 
 export interface Probe {
+  periodSeconds: number;
+  timeoutSeconds: number;
+  failureThreshold: number;
   httpGet?: { scheme: string; port: string; path: string };
   tcpSocket?: { port: string };
 }
 
 export interface Container {
+  image: string;
   args: string[];
+  resources: { limits?: { memory?: string | number } };
+  securityContext?: {
+    allowPrivilegeEscalation?: boolean;
+    readOnlyRootFilesystem?: boolean;
+    capabilities?: { drop: string[] };
+  };
   env: { name: string; value?: string; valueFrom?: { fieldRef?: { fieldPath: string } } }[];
-  volumeMounts: { name: string; mountPath: string }[];
+  volumeMounts: { name: string; mountPath: string; readOnly?: boolean }[];
 }
 
 interface MainContainer extends Container {
-  resources: { limits?: { memory?: string | number } };
+  lifecycle?: { preStop: { sleep: { seconds: number } } };
   ports: [{ name: string; containerPort: number }];
   startupProbe: Probe;
   livenessProbe: Probe;
@@ -42,6 +52,13 @@ export interface Workload extends Manifest {
       metadata: { labels: Strings; annotations: Strings };
       spec: {
         serviceAccountName: string;
+        terminationGracePeriodSeconds: number;
+        securityContext: {
+          runAsUser?: number;
+          runAsGroup?: number;
+          fsGroup?: number;
+          seccompProfile?: { type: string };
+        };
         initContainers?: Container[];
         containers: [MainContainer];
         volumes: { name: string; secret?: { secretName: string } }[];
