@@ -10,12 +10,12 @@ export async function withContext<T>(
   installation: Installation,
   { log, config }: OpenLog,
   work: (context: DoctorContext) => Promise<T>,
-  now = Date.now,
+  { now = Date.now, timeoutMs }: { readonly now?: () => number; readonly timeoutMs?: number } = {},
 ): Promise<T> {
   const done = new AbortController();
   const stopping = done.signal;
   setMaxListeners(Infinity, stopping);
-  const reader = new InstanceReader({ topic: installation.instancesTopic(log), signal: stopping, now });
+  const reader = new InstanceReader({ topic: installation.instancesTopic(log), signal: stopping, now, timeoutMs });
   const { version } = installation;
   try {
     return await work({

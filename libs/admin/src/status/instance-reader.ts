@@ -22,6 +22,8 @@ interface InstanceReaderOptions {
   readonly signal: AbortSignal;
   /** Unix ms. */
   readonly now: () => number;
+  /** How long the caller has for its work. The first answer may wait a third of that for a slow log. */
+  readonly timeoutMs?: number | undefined;
 }
 
 interface Entry {
@@ -31,8 +33,8 @@ interface Entry {
 }
 
 const MAX_INSTANCES = 1000;
-/** The first answer waits this long for the log. */
-const LOAD_MS = 5000;
+/** The first answer gives the log at least this long. */
+const MIN_LOAD_MS = 5000;
 const BETWEEN_READS_MS = 2000;
 const RETRY_UNUSABLE_MS = 30_000;
 /** Compaction leaves the keys of dead instances at the start of the topic. */
@@ -63,8 +65,9 @@ export class InstanceReader {
   }
 
   async #list(own: OwnReports | undefined): Promise<Instances> {
-    const { now } = this.#options;
-    await (this.#loaded ??= runWithin(() => new Promise<void>((loaded) => void this.#follow(loaded)), LOAD_MS));
+    const { now, timeoutMs = 0 } = this.#options;
+    const loadMs = Math.max(MIN_LOAD_MS, Math.ceil(timeoutMs / 3));
+    await (this.#loaded ??= runWithin(() => new Promise<void>((loaded) => void this.#follow(loaded)), loadMs));
     const ownReport = await own?.latest();
     const logNowMs = now() - this.#skewMs;
     const others = [...this.#entries.values()].filter(({ report }) => report.id !== ownReport?.id);

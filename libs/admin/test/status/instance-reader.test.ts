@@ -142,3 +142,15 @@ test('the rules of an instance stand until it reports others', async () => {
   };
   expect([await rulesAfter('old'), await rulesAfter(), await rulesAfter('new')]).toEqual(['old', 'old', 'new']);
 });
+
+test.each([
+  [undefined, 'away'],
+  [15_000, 'away'],
+  [60_000, 'read'],
+])('with a timeout of %s ms, a log that takes ten seconds is %s', async (timeoutMs, expected) => {
+  const { log, topic } = await setUp();
+  jest.spyOn(log, 'offsetAt').mockReturnValue(new Promise((resolve) => void setTimeout(resolve, 10_000, 0)));
+  const answer = new InstanceReader({ topic, signal: stopping.signal, now: Date.now, timeoutMs }).current();
+  await jest.advanceTimersByTimeAsync(11_000);
+  expect((await answer).problem?.kind ?? 'read').toBe(expected);
+});

@@ -35,7 +35,8 @@ export async function checkAlertsOnly(
   const { samples } = haTopics(config.stream.kafka.topic_prefix);
   const mismatches = await log.checkTopics(installation.essentialTopics());
   if (!mismatches.some(({ topic, actual }) => topic === samples && actual === 'missing')) return undefined;
-  const facts = reportedFacts(config, await withContext(installation, open, (context) => context.instances()));
+  const reports = await withContext(installation, open, (context) => context.instances(), { timeoutMs });
+  const facts = reportedFacts(config, reports);
   const running = facts.instances.filter(({ isSilent }) => !isSilent);
   if (running.length === 0 || running.some(runsMore)) return undefined;
   const disk = await examineDisk(config, timeoutMs, log);

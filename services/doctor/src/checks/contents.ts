@@ -89,7 +89,7 @@ export async function checkContents(
     const running = Object.entries(checks).map(([name, check]) => runCheck(name, timeoutMs, () => check(seen)));
     return [...(await Promise.all(running)), ...(await advice)];
   };
-  return withContext(installation, open, checkAll, now);
+  return withContext(installation, open, checkAll, { now, timeoutMs });
 }
 
 async function checkLosses({ context, pairs, timeoutMs }: Seen): Promise<Outcome> {
