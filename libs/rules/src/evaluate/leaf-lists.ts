@@ -6,6 +6,12 @@ import type { LeafState } from './leaf-state.ts';
 
 type LeafList = readonly LeafState[];
 
+/** Stands for the leaves on the way to it, and has the index of their list if there is one. */
+interface ListNode {
+  index: number | undefined;
+  readonly next: Map<LeafState, ListNode>;
+}
+
 const NO_LEAVES: LeafList = [];
 /** The index of the list of a closed series. */
 const CLOSED = 0;
@@ -18,8 +24,9 @@ export class LeafLists {
   #lists = [NO_LEAVES];
   /** The number of series that each list holds. */
   readonly #sizes: number[] = [];
-  readonly #indexByKey = new Map<string, number>();
-  #leafNumbers = new Map<LeafState, number>();
+  #root = emptyNode();
+  /** A leaf that gives way leaves one series after the other, and most of them have the same list. */
+  #removal: { readonly leaf: LeafState; readonly from: number; readonly to: number } | undefined;
   /** For each series, the indexes of its two lists, and the round in which it was last offered to its leaves. */
   readonly #selecting = new Int32List();
   readonly #holding = new Int32List();
@@ -67,7 +74,10 @@ export class LeafLists {
   /** Notes that a leaf no longer holds a series. */
   remove(series: number, leaf: LeafState): void {
     this.#rounds.set(series, this.#round);
-    this.#hold(series, this.#intern(this.holding(series).filter((other) => other !== leaf)));
+    const from = this.indexOf(series);
+    if (this.#removal?.leaf !== leaf || this.#removal.from !== from)
+      this.#removal = { leaf, from, to: this.#intern(this.holding(series).filter((other) => other !== leaf)) };
+    this.#hold(series, this.#removal.to);
   }
 
   close(series: number): void {
@@ -86,9 +96,10 @@ export class LeafLists {
 
   /** Sets the leaves, and removes all others from the lists. */
   retain(leaves: LeafList): void {
-    this.#leafNumbers = new Map(leaves.map((leaf, number) => [leaf, number]));
-    this.#indexByKey.clear();
-    this.#lists = this.#lists.map((list) => list.filter((leaf) => this.#leafNumbers.has(leaf)));
+    const kept = new Set(leaves);
+    this.#root = emptyNode();
+    this.#removal = undefined;
+    this.#lists = this.#lists.map((list) => list.filter((leaf) => kept.has(leaf)));
   }
 
   #hold(series: number, index: number): void {
@@ -99,7 +110,12 @@ export class LeafLists {
   }
 
   #intern(list: LeafList): number {
-    const key = list.map((leaf) => this.#leafNumbers.get(leaf)).join();
-    return entryOf(this.#indexByKey, key, () => this.#lists.push(list) - 1);
+    let node = this.#root;
+    for (const leaf of list) node = entryOf(node.next, leaf, emptyNode);
+    return (node.index ??= this.#lists.push(list) - 1);
   }
+}
+
+function emptyNode(): ListNode {
+  return { index: undefined, next: new Map() };
 }

@@ -25,6 +25,9 @@ export class LeafMembers {
   earlierResults: number;
   readonly #groupByKey: Map<string, number> | undefined;
   #heldBytes = 0;
+  /** The series of one group often follow each other, with the very same list of labels. */
+  #lastLabels: readonly Label[] | undefined;
+  #lastGroup = 0;
 
   /** @param before the members of which these will be a part */
   constructor({ aggregation }: Leaf, before?: LeafMembers) {
@@ -40,11 +43,14 @@ export class LeafMembers {
   }
 
   add(series: number, labels: readonly Label[]): void {
-    const key = this.#groupByKey === undefined ? '' : seriesKey(labels);
-    const group = this.#groupByKey?.get(key) ?? this.#addGroup(labels);
-    this.#groupByKey?.set(key, group);
+    if (labels !== this.#lastLabels || this.#groupByKey === undefined) {
+      const key = this.#groupByKey === undefined ? '' : seriesKey(labels);
+      this.#lastLabels = labels;
+      this.#lastGroup = this.#groupByKey?.get(key) ?? this.#addGroup(labels);
+      this.#groupByKey?.set(key, this.#lastGroup);
+    }
     this.series.push(series);
-    this.groupOf.push(group);
+    this.groupOf.push(this.#lastGroup);
     this.#heldBytes += BYTES.series;
   }
 

@@ -13,13 +13,23 @@ import { entryOf } from '@tandem/runtime/maps';
 
 import type { PastWindow } from '../parts/past-window.ts';
 import { keyOfWindow } from '../parts/spans.ts';
-import { CLUSTER } from '../plan/per-cluster.ts';
+import { CLUSTER, clusterLabelOf } from '../plan/per-cluster.ts';
 import type { Leaf } from '../plan/program.ts';
 import { overLimitPartial } from '../plan/tenant-leaves.ts';
 import { LeafMembers } from './leaf-members.ts';
 
 /** Returns the time (Unix ms) at which a cluster's series are evaluated, or `undefined` to leave them out. */
 export type ClusterTimes = (cluster: string) => number | undefined;
+
+/** Where a leaf puts a series, and all others with the same deciding labels. */
+export interface LeafPlace {
+  readonly state: LeafState;
+  /** Without it, the sender decides. */
+  readonly cluster: string | undefined;
+  /** The labels of the first such series, and those of its group. */
+  readonly labels: readonly Label[];
+  readonly group: readonly Label[];
+}
 
 /** Where samples are read from. */
 interface Storage {
@@ -70,16 +80,22 @@ export class LeafState {
     return results;
   }
 
-  /** Returns the cluster under which a series would {@link join}. */
-  clusterOf(labels: readonly Label[], pair: string): string {
-    return this.leaf.perCluster === undefined ? pair : labelValue(this.#groupLabels(labels), CLUSTER);
+  /** The names of the labels that decide a series' {@link placeOf place}, or `undefined` if any label may. */
+  get decidingLabels(): readonly string[] | undefined {
+    const { program, aggregation, perCluster, relabel, relabelsOnlyCluster } = this.leaf;
+    if (relabel !== undefined && relabelsOnlyCluster !== true) return undefined;
+    return [
+      ...program.matchers.map(({ name }) => name),
+      ...(aggregation?.by.mode === 'by' ? aggregation.by.labels : []),
+      ...(perCluster === undefined ? [] : [clusterLabelOf(perCluster, this.#tenant)]),
+    ];
   }
 
-  selects(labels: readonly Label[]): boolean {
-    const { program, relabel } = this.leaf;
-    return (
-      matchesAll(program.matchers, labels) && (relabel === undefined || relabel(labels, this.#tenant) !== undefined)
-    );
+  /** Returns `undefined` unless it selects the series. */
+  placeOf(labels: readonly Label[]): LeafPlace | undefined {
+    const { program, perCluster } = this.leaf;
+    const group = matchesAll(program.matchers, labels) ? this.#groupLabels(labels) : undefined;
+    return group && { state: this, cluster: perCluster && labelValue(group, CLUSTER), labels, group };
   }
 
   get isOverLimit(): boolean {
@@ -87,9 +103,9 @@ export class LeafState {
   }
 
   /** Returns whether a series that it selects may {@link join}. If not, the series' cluster fails. */
-  admits(labels: readonly Label[], pair: string): boolean {
+  admits(cluster: string): boolean {
     if (this.#size < (this.leaf.maxSeries ?? Infinity)) return true;
-    this.#overLimit.add(this.clusterOf(labels, pair));
+    this.#overLimit.add(cluster);
     return false;
   }
 
@@ -99,11 +115,12 @@ export class LeafState {
   }
 
   /** @param pair the HA cluster that sent the series. A leaf for each cluster goes by its label instead. */
-  join(series: number, labels: readonly Label[], pair: string): void {
-    const own = this.#groupLabels(labels);
-    const cluster = this.leaf.perCluster === undefined ? pair : labelValue(own, CLUSTER);
-    const members = this.#byCluster.get(cluster) ?? new LeafMembers(this.leaf);
-    this.#byCluster.set(cluster, members);
+  join(series: number, labels: readonly Label[], place: LeafPlace, pair: string): void {
+    const isSameGroup = labels === place.labels || this.leaf.aggregation?.by.mode === 'by';
+    const own = isSameGroup ? place.group : (this.#groupLabels(labels) ?? labels);
+    const cluster = place.cluster ?? pair;
+    let members = this.#byCluster.get(cluster);
+    if (members === undefined) this.#byCluster.set(cluster, (members = new LeafMembers(this.leaf)));
     const { bytes } = members;
     members.add(series, own);
     members.offerExample(labels);
@@ -111,9 +128,10 @@ export class LeafState {
     this.#size++;
   }
 
-  #groupLabels(labels: readonly Label[]): readonly Label[] {
+  #groupLabels(labels: readonly Label[]): readonly Label[] | undefined {
     const { aggregation, program, relabel } = this.leaf;
-    const relabeled = relabel?.(labels, this.#tenant) ?? labels;
+    const relabeled = relabel === undefined ? labels : relabel(labels, this.#tenant);
+    if (relabeled === undefined) return undefined;
     const computed = program.nameless ? filterLabels(relabeled, WITHOUT_METADATA) : relabeled;
     return aggregation === undefined ? computed : filterLabels(computed, aggregation.by);
   }

@@ -27,7 +27,7 @@ import { Holes } from './holes.ts';
 import { LeafIndex } from './leaf-index.ts';
 import { LeafLists } from './leaf-lists.ts';
 import { type LeafMembers, RESULT_BYTES } from './leaf-members.ts';
-import { type ClusterTimes, LeafState } from './leaf-state.ts';
+import { type ClusterTimes, type LeafPlace, LeafState } from './leaf-state.ts';
 import { Shortages } from './shortages.ts';
 
 /** The cache of unselected series is cleared at this interval of sample time, so that it cannot grow forever. */
@@ -220,25 +220,26 @@ export class SourceStage {
     const known = this.#ids.get(high, low) ?? UNSELECTED;
     const joined = this.#lists.holding(known);
     const selecting = this.#index
-      .selecting(labels)
-      .filter((leaf) => joined.includes(leaf) || leaf.admits(labels, sender));
+      .placesOf(labels)
+      .filter((place) => joined.includes(place.state) || place.state.admits(place.cluster ?? sender));
     if (selecting.length === 0) {
       this.#ids.set(high, low, UNSELECTED);
       return UNSELECTED;
     }
     const name = this.#clusterLabel === '' ? sender : labelValue(labels, this.#clusterLabel);
     const pair = this.#goesByLabel ? name : sender;
-    const hasRoom = (state: LeafState): boolean =>
-      joined.includes(state) || this.shortages.wholeFromMs(state.leaf, state.clusterOf(labels, pair)) !== Infinity;
+    const hasRoom = ({ state, cluster: own = pair }: LeafPlace): boolean =>
+      joined.includes(state) || this.shortages.wholeFromMs(state.leaf, own) !== Infinity;
     const holding = this.shortages.isEmpty ? selecting : selecting.filter(hasRoom);
     if (holding.length === 0) {
       this.#ids.set(high, low, REFUSED);
       return UNSELECTED;
     }
     const series = known >= 0 ? known : this.#create(high, low, name, sender);
-    this.#lists.assign(series, selecting, holding);
-    for (const leaf of holding) if (!joined.includes(leaf)) leaf.join(series, labels, pair);
-    if (holding.some(isLong)) this.#named.set(series, { high, low, name: nameToText({ cluster, labels }) });
+    this.#lists.assign(series, selecting.map(stateOf), holding.map(stateOf));
+    for (const place of holding) if (!joined.includes(place.state)) place.state.join(series, labels, place, pair);
+    if (this.#lists.holding(series).some(isLong))
+      this.#named.set(series, { high, low, name: nameToText({ cluster, labels }) });
     return series;
   }
 
@@ -480,6 +481,7 @@ export class SourceStage {
       this.#close(series);
       return true;
     });
+    this.#index.forgetRecent();
     this.#compactClosed();
     for (const series of this.#parked) if (!this.#isReferredTo(series)) this.#free.push(series);
     this.#parked = this.#parked.filter((series) => this.#isReferredTo(series));
@@ -517,6 +519,10 @@ export class SourceStage {
     for (const series of this.#closed) this.#free.push(series);
     this.#closed.clear();
   }
+}
+
+function stateOf({ state }: LeafPlace): LeafState {
+  return state;
 }
 
 function isLong({ leaf }: LeafState): boolean {

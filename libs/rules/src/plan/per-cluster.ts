@@ -25,6 +25,7 @@ export function forEachCluster(leaf: Leaf, names: ClusterLabels, isOnPrimary: bo
     id: JSON.stringify([id, names, isOnPrimary]),
     perCluster: names,
     partitionBy: isOnPrimary ? NO_LABELS : BY_CLUSTER,
+    relabelsOnlyCluster: relabel === undefined,
     relabel: (labels, tenant) => {
       const own = relabel === undefined ? labels : relabel(labels, tenant);
       return own && renameLabel(filterLabels(own, WITHOUT_CLUSTER), clusterLabelOf(names, tenant), CLUSTER);

@@ -66,6 +66,8 @@ export interface Leaf {
   readonly long?: LongWindow;
   /** Relabels a selected series before grouping. Returning `undefined` drops the series. */
   readonly relabel?: (labels: readonly Label[], tenant: string) => readonly Label[] | undefined;
+  /** Whether `relabel` does nothing but rename the cluster label. */
+  readonly relabelsOnlyCluster?: boolean;
   /** Without an aggregation, each series is its own group with a single partial. */
   readonly aggregation?: { readonly operator: string; readonly by: LabelFilter };
   /** Groups that agree on these labels go to the same merge partition. */

@@ -1,3 +1,5 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import { type ConsumerGroups, lostBefore, type RecordBatch, type RecordReader } from '@tandem/log';
 import type { LagTracker } from '@tandem/log/lag';
 import { isFarAhead } from '@tandem/prometheus/series';
@@ -22,6 +24,9 @@ import { SourceEmitter } from './source-emitter.ts';
 import { SourceLead } from './source-lead.ts';
 import type { SourceObserver } from './source-observer.ts';
 import { SourceRules } from './source-rules.ts';
+
+/** Other partitions need a turn for each evaluation, so they get one after such a record, not only after its batch. */
+const LARGE_RECORD_SAMPLES = 1000;
 
 interface SourcePartitionOptions extends Omit<ReplaySource, 'counting'> {
   readonly log: RecordReader & Pick<ConsumerGroups, 'committed'>;
@@ -233,6 +238,7 @@ export class SourcePartition {
         isActive = true;
       }
       this.#commits.position = record.offset + 1;
+      if ((readHeader(record.headers, 'samples') ?? 0) >= LARGE_RECORD_SAMPLES) await nextTurn();
     }
     this.#commits.position = batch.nextOffset;
     if (isActive) checks.heard();
