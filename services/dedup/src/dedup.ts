@@ -15,6 +15,7 @@ import type { InstanceContext } from './context.ts';
 import { MergeBudget } from './merge-budget.ts';
 import { DEDUP_METRICS } from './metrics.ts';
 import { suddenGains } from './output/series-growth.ts';
+import { countTables } from './output/tables-memory.ts';
 import { type ClaimStatus, ClaimWorker, type WorkerContext } from './partition/claim-worker.ts';
 import { CommitBeat } from './partition/commit-beat.ts';
 import { afterLastOutput } from './partition/lost-position.ts';
@@ -34,7 +35,7 @@ export interface DedupOptions extends Omit<InstanceContext, 'reader' | 'appender
   /** Takes the log's place for joining groups. */
   readonly groups?: Pick<ConsumerGroups, 'join'> | undefined;
   readonly leases: LeaseStore;
-  /** The budget of the process, in which the merges' reserve counts. */
+  /** The budget of the process, in which the tables of series and the merges' reserve count. */
   readonly memory?: MemoryBudget | undefined;
   readonly settings: DedupSettings;
   /** By default the settings count as read now, and thus as newer than those of other instances. */
@@ -141,6 +142,9 @@ export class DedupService implements Component {
     const { slots, settings } = this.#context;
     await slots.start(AbortSignal.any([signal, this.#stopped.signal]));
     this.#background.push(slots.follow(this.#supervisor, this.#stopped.signal));
+    const { memory, clock } = this.#options;
+    const tablesBytes = (): number => sum(this.#processors.map(({ state }) => state.index.memoryBytes));
+    if (memory !== undefined) countTables(memory, tablesBytes, clock, this.#stopped.signal);
     await this.#join('samples', settings.group, signal);
     if (electsSpread(settings)) await this.#join('heartbeats', electorGroup(settings), signal);
     // A `stop` call during startup found no groups to leave.

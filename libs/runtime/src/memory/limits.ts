@@ -30,6 +30,11 @@ export function nearLimitCheck(): () => boolean {
   };
 }
 
+/** Returns how much more the process can take before it is near the container's limit. */
+export function spareBytes(): number {
+  return containerBytes() * NEAR_SHARE - residentBytes();
+}
+
 /** Linux tells the pages of files apart, which it would drop before it killed the process. */
 function residentBytes(): number {
   try {

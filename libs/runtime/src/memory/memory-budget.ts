@@ -4,6 +4,8 @@ import { MemoryLedger } from './memory-ledger.ts';
 const RETURN_SHARE = 0.8;
 /** If memory runs out even with a sixteenth of the budget, the cause lies outside it. */
 const MAX_HALVINGS = 4;
+/** Holders may keep these shares, or memory that cannot give way would push out even the smallest consumers. */
+const KEPT_SHARE = { each: 1 / 8, all: 1 / 2 };
 
 /** The memory of one holder, such as the windows of a thread. It consists of consumers, which give way one by one. */
 export interface MemoryAccount {
@@ -78,7 +80,10 @@ export class MemoryBudget {
         this.#publish();
       },
       mustGiveWay: () =>
-        holding.largestBytes > 0 && this.usedBytes > this.limitBytes && this.#ledger.isLargest(holding.largestBytes),
+        holding.largestBytes > 0 &&
+        holding.bytes > this.#keptBytes() &&
+        this.usedBytes > this.limitBytes &&
+        this.#ledger.isLargest(holding.largestBytes),
       close: () => {
         this.#holdings.delete(holding);
         this.#publish();
@@ -86,12 +91,18 @@ export class MemoryBudget {
     };
   }
 
+  /** Returns what one holder may keep in any case. */
+  #keptBytes(): number {
+    return this.limitBytes * Math.min(KEPT_SHARE.each, KEPT_SHARE.all / this.#ledger.threads() / this.#holdings.size);
+  }
+
   #publish(): void {
+    const keptBytes = this.#keptBytes();
     let bytes = 0;
     let largestBytes = 0;
     for (const holding of this.#holdings) {
       bytes += holding.bytes;
-      largestBytes = Math.max(largestBytes, holding.largestBytes);
+      if (holding.bytes > keptBytes) largestBytes = Math.max(largestBytes, holding.largestBytes);
     }
     this.#ledger.write(bytes, largestBytes);
   }

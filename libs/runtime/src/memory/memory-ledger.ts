@@ -39,6 +39,12 @@ export class MemoryLedger {
     return total * KIB;
   }
 
+  threads(): number {
+    let count = 0;
+    for (let row = 0; row < this.#cells.length; row += WIDTH) if (this.#cells[row + COLUMNS.owner] !== 0) count++;
+    return count;
+  }
+
   /** Whether no thread has a consumer above this size. */
   isLargest(bytes: number): boolean {
     for (let row = 0; row < this.#cells.length; row += WIDTH)

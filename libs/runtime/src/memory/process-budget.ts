@@ -8,7 +8,7 @@ const KEY = 'tandem.memory';
 /** The rest of a heap is for code and for the collector. */
 const HEAP_SHARE = 0.75;
 const HEAP_FIXED_BYTES = 32 * 1_048_576;
-/** The rest of a container is for garbage, requests, dedup's tables and the log. */
+/** The rest of a container is for garbage, requests, caches and the log. */
 const CONTAINER_SHARE = 0.5;
 
 interface SharedBudget {

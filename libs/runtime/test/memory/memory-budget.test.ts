@@ -26,6 +26,19 @@ test('threads share the budget, and only the holder of the largest consumer give
 });
 
 test.each([
+  [1, 12, false],
+  [1, 13, true],
+  [9, 5, false],
+  [9, 6, true],
+])('beside memory that cannot give way, %i holders of %i %% each have to: %s', (holders, percent, mustGiveWay) => {
+  const budget = new MemoryBudget(100 * MIB);
+  budget.open().hold(100 * MIB, 0);
+  const accounts = Array.from({ length: holders }, () => budget.open());
+  for (const account of accounts) account.hold(percent * MIB, MIB);
+  expect(accounts.some((account) => account.mustGiveWay())).toBe(mustGiveWay);
+});
+
+test.each([
   [1280, 2048, 936],
   [4096, 2048, 1024],
   [96, 2048, 48],

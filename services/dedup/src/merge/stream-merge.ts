@@ -251,7 +251,7 @@ export class StreamMerge {
     const { state, filter } = this.#options;
     const { historyMs } = this.state;
     state.index.touch(this.#key, position.nowMs);
-    if (state.index.floorMs(this.#key) >= historyMs) return filter.lookBack(this.#key, historyMs);
+    if (!state.index.covers(this.#key, historyMs)) return filter.lookBack(this.#key, historyMs);
     return this.#phase === 'closed' && this.isActive ? this.#rebuild(elected, position) : this.open.prepare(position);
   }
 

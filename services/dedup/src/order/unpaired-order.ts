@@ -133,7 +133,7 @@ export class UnpairedOrder {
     let sinceMs = Infinity;
     for (const { oldestMs } of waiting.series()) sinceMs = Math.min(sinceMs, oldestMs - HISTORY_MS);
     index.touch(key, elections.nowMs);
-    if (index.floorMs(key) >= sinceMs) await this.#filter.lookBack(key, sinceMs);
+    if (!index.covers(key, sinceMs)) await this.#filter.lookBack(key, sinceMs);
     const dueMs = isAllDue ? Infinity : elections.nowMs - this.#waitMs;
     const isDue = (arrivedMs: number): boolean => arrivedMs <= dueMs || isFarAhead(arrivedMs, elections.nowMs);
     const [lastDue = -1] = [...waiting.records].findLast(([, { arrivedMs }]) => isDue(arrivedMs)) ?? [];

@@ -65,7 +65,7 @@ export class RecordFilter {
     const key = tableKeyOf(record.key);
     index.touch(key, record.timestampMs);
     index.prune(key);
-    if (span === undefined || span.minTimestampMs - historyMs > index.floorMs(key)) return undefined;
+    if (span === undefined || index.covers(key, span.minTimestampMs - historyMs)) return undefined;
     return this.lookBack(key, span.minTimestampMs - historyMs);
   }
 

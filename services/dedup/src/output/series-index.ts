@@ -1,4 +1,4 @@
-import { SeriesTable, isFarAhead } from '@tandem/prometheus/series';
+import { SeriesTable, isFarAhead, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
 
 import { EmittedTargets } from './emitted-targets.ts';
 import { type Growth, SeriesGrowth } from './series-growth.ts';
@@ -10,6 +10,8 @@ const PRUNE_FROM = 20_000;
 const PRUNE_INTERVAL_MS = 600_000;
 /** Series silent for this long before the newest sample of their key may be forgotten, ms. */
 const KEEP_MS = 3_600_000;
+/** After this silence they are forgotten if they make up most of a table, and nobody asks about their time. */
+const CHURN_KEEP_MS = 1_200_000;
 /** Idle keys are swept whenever log time passes a multiple of this. */
 const SWEEP_INTERVAL_MS = 60_000;
 
@@ -30,6 +32,8 @@ interface KeyEntry {
   pruneAt: number;
   /** Log time of the last pruning, Unix ms. */
   prunedAtMs: number;
+  /** The oldest sample time that the table has had to cover since a log time, both Unix ms. */
+  asked?: { readonly sinceMs: number; oldestMs: number };
 }
 
 /**
@@ -81,6 +85,13 @@ export class SeriesIndex {
     return this.#entries.get(key)?.floorMs ?? this.#floorMs;
   }
 
+  /** Checks whether a key's table knows its samples from a time on, Unix ms, and notes that they are needed. */
+  covers(key: string, sinceMs: number): boolean {
+    const asked = this.#entries.get(key)?.asked;
+    if (asked !== undefined && sinceMs < asked.oldestMs) asked.oldestMs = sinceMs;
+    return this.floorMs(key) < sinceMs;
+  }
+
   /** Replaces a key's table with a rebuilt one. */
   replace(key: string, targets: EmittedTargets, floorMs: number): void {
     const entry = this.#entry(key);
@@ -105,16 +116,13 @@ export class SeriesIndex {
     entry.growth.advanced(entry.targets.table, entry.highMs);
   }
 
-  /** Removes a key's old series if its table has grown. */
+  /** Removes a key's old series if its table has grown, or has little else. */
   prune(key: string): void {
     const entry = this.#entry(key);
+    forgetChurn(entry);
     if (entry.targets.table.size < entry.pruneAt || entry.lastSeenMs < entry.prunedAtMs + PRUNE_INTERVAL_MS) return;
     entry.prunedAtMs = entry.lastSeenMs;
-    const beforeMs = entry.highMs - KEEP_MS;
-    if (entry.targets.prune(beforeMs) + (entry.ahead?.prune(beforeMs) ?? 0) > 0) {
-      entry.floorMs = Math.max(entry.floorMs, beforeMs - 1);
-    }
-    entry.pruneAt = Math.max(PRUNE_FROM, entry.targets.table.size * 2);
+    forget(entry, entry.highMs - KEEP_MS);
   }
 
   /** Marks a key as active at a log time. */
@@ -182,4 +190,25 @@ export class SeriesIndex {
     }
     return entry;
   }
+}
+
+/** Gives back the memory of an explosion. Every series has had a sample, and so has asked, between two looks. */
+function forgetChurn(entry: KeyEntry): void {
+  const { asked, lastSeenMs } = entry;
+  const { table } = entry.targets;
+  const isDue = asked === undefined || Math.abs(lastSeenMs - asked.sinceMs) >= SLOWEST_SCRAPE_MS;
+  if (!isDue) return;
+  entry.asked = { sinceMs: lastSeenMs, oldestMs: Infinity };
+  if (asked === undefined || table.size < PRUNE_FROM) return;
+  const beforeMs = Math.min(entry.highMs - CHURN_KEEP_MS, asked.oldestMs);
+  let kept = 0;
+  for (let row = 0; row < table.size; row++) if (table.isSeenSince(row, beforeMs)) kept++;
+  if (kept < table.size / 2) forget(entry, beforeMs);
+}
+
+function forget(entry: KeyEntry, beforeMs: number): void {
+  if (entry.targets.prune(beforeMs) + (entry.ahead?.prune(beforeMs) ?? 0) > 0) {
+    entry.floorMs = Math.max(entry.floorMs, beforeMs - 1);
+  }
+  entry.pruneAt = Math.max(PRUNE_FROM, entry.targets.table.size * 2);
 }

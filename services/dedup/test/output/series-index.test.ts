@@ -67,3 +67,28 @@ describe('SeriesIndex', () => {
     expect(index.table('k').get(5, 2)).toBe(3 * HOUR);
   });
 });
+
+describe('half an hour after an explosion', () => {
+  /** One series goes on, and each of its records asks about the time that `askedMs` returns. */
+  function indexAfter(askedMs: (nowMs: number) => number): SeriesIndex {
+    const index = new SeriesIndex(-Infinity);
+    for (let id = 0; id < 30_000; id++) index.table('k').advance(id, 7 * id, HOUR);
+    for (let nowMs = HOUR; nowMs <= 1.5 * HOUR; nowMs += 60_000) {
+      index.touch('k', nowMs);
+      index.prune('k');
+      expect(index.covers('k', askedMs(nowMs))).toBe(true);
+      index.table('k').advance(0, 0, nowMs);
+      index.advanced('k', nowMs);
+    }
+    return index;
+  }
+
+  test('its series are forgotten, and a repeat of them has to be looked up', () => {
+    const index = indexAfter((nowMs) => nowMs);
+    expect([index.size, index.covers('k', HOUR)]).toEqual([1, false]);
+  });
+
+  test('they stay while samples of their time come, which would have them read again', () => {
+    expect(indexAfter((nowMs) => nowMs - HOUR / 2).size).toBe(30_000);
+  });
+});

@@ -2,6 +2,7 @@ import type { LogRecord, RecordReader } from '@tandem/log';
 import { TopicFollower } from '@tandem/log/follow';
 import { isFederated } from '@tandem/records';
 import { Supervisor } from '@tandem/runtime/lifecycle';
+import type { MemoryBudget } from '@tandem/runtime/memory';
 import type { ReadinessCheck, Route } from '@tandem/runtime/server';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 import { inTurn } from '@tandem/runtime/time';
@@ -22,6 +23,7 @@ export interface FederationOptions {
   readonly settings: FederationSettings;
   /** The rules from which metric metadata is derived. */
   readonly rules: DescribedRules;
+  readonly budget?: MemoryBudget;
   readonly logger: Logger;
   readonly metrics: Metrics;
   /** Wall clock, Unix ms. */
@@ -43,11 +45,20 @@ export interface Federation {
  * Serves rule output to Prometheus servers that scrape it. Every instance reads all of `rollups`, so any of them can
  * give a complete response.
  */
-export function createFederation({ log, settings, rules, logger, metrics, now }: FederationOptions): Federation {
+export function createFederation({
+  log,
+  settings,
+  rules,
+  budget,
+  logger,
+  metrics,
+  now,
+}: FederationOptions): Federation {
   const instruments = metrics.instruments(ROLLUP_METRICS);
   const { topic, lookbackMs, maxSeries } = settings;
   const samples = new NewestSamples({
     ...settings,
+    budget,
     now,
     observer: {
       refused: (dropped) => instruments.federatedRefused.inc(dropped),
@@ -94,6 +105,7 @@ export function createFederation({ log, settings, rules, logger, metrics, now }:
     async stop() {
       stopping.abort();
       await reader.ended();
+      samples.close();
     },
   };
 }

@@ -5,6 +5,7 @@ import { FingerprintMap, labelValue, sortedLabels } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import type { SampleReader } from '@tandem/remote-write';
 import { entryOf } from '@tandem/runtime/maps';
+import { type MemoryAccount, MemoryBudget } from '@tandem/runtime/memory';
 import { inTurn } from '@tandem/runtime/time';
 
 import { readBody } from '../records/read-body.ts';
@@ -14,6 +15,7 @@ interface NewestSamplesOptions {
   readonly lookbackMs: number;
   /** The series limit across all tenants, including series that went stale within the lookback. */
   readonly maxSeries: number;
+  readonly budget?: MemoryBudget | undefined;
   /** The maximum decompressed body size. */
   readonly maxDecodedBytes: number;
   /** Wall clock, Unix ms. */
@@ -23,7 +25,7 @@ interface NewestSamplesOptions {
 
 /** Receives reports of dropped data. */
 interface NewestSamplesObserver {
-  /** Samples were dropped at the series limit. */
+  /** Samples were dropped at the series limit, or for lack of memory. */
   refused(samples: number): void;
   unreadable(problem: string): void;
 }
@@ -40,6 +42,11 @@ interface TenantSeries {
 const ACCEPTED = 0;
 const SKIPPED = -1;
 const SERIES_PER_STEP = 4096;
+const SERIES_BYTES = 1000;
+/** The series may always take this share of the memory budget, and more while nobody else needs it. */
+const OWN_SHARE = 1 / 8;
+/** A tenant gives up this share of its places at a time, because finding them takes a pass over all its series. */
+const YIELDED_SHARE = 1 / 64;
 const NO_SERIES: ReadonlyMap<string, ReadonlySet<CachedSeries>> = new Map();
 
 /**
@@ -49,10 +56,14 @@ const NO_SERIES: ReadonlyMap<string, ReadonlySet<CachedSeries>> = new Map();
 export class NewestSamples {
   readonly #options: NewestSamplesOptions;
   readonly #tenants = new Map<string, TenantSeries>();
+  readonly #budget: MemoryBudget;
+  readonly #account: MemoryAccount;
   #size = 0;
 
   constructor(options: NewestSamplesOptions) {
     this.#options = options;
+    this.#budget = options.budget ?? new MemoryBudget();
+    this.#account = this.#budget.open();
   }
 
   get size(): number {
@@ -81,6 +92,7 @@ export class NewestSamples {
     const problem = readBody(record, maxDecodedBytes, ({ tenant }) =>
       this.#readerInto(this.#tenantOf(tenant), () => refused++),
     );
+    this.#account.hold(this.#size * SERIES_BYTES, 0);
     if (refused > 0) observer.refused(refused);
     if (problem !== undefined) observer.unreadable(problem);
   }
@@ -89,27 +101,60 @@ export class NewestSamples {
   async evict(): Promise<void> {
     const nowMs = this.#options.now();
     const oldestMs = nowMs - this.#options.lookbackMs;
-    for (const [tenant, { byFingerprint, all, free, byMetric }] of this.#tenants) {
-      const remove = (index: number): boolean => {
-        const series = all[index];
-        if (series === undefined || series.lastMsAt(nowMs) >= oldestMs) return false;
-        all[index] = undefined;
-        free.push(index);
-        const others = byMetric.get(series.metric);
-        others?.delete(series);
-        if (others?.size === 0) byMetric.delete(series.metric);
-        this.#size--;
-        return true;
-      };
+    for (const [name, tenant] of this.#tenants) {
+      const remove = this.#remover(tenant, (series) => series.lastMsAt(nowMs) < oldestMs);
       let from = 0;
-      while (await inTurn(() => byFingerprint.prune(remove, from, (from += SERIES_PER_STEP))));
-      if (this.#tenants.get(tenant)?.byFingerprint.size === 0) this.#tenants.delete(tenant);
+      while (await inTurn(() => tenant.byFingerprint.prune(remove, from, (from += SERIES_PER_STEP))));
+      if (this.#tenants.get(name)?.byFingerprint.size === 0) this.#tenants.delete(name);
     }
+    this.#account.hold(this.#size * SERIES_BYTES, 0);
+  }
+
+  /** Gives its memory back to the budget. */
+  close(): void {
+    this.#account.close();
   }
 
   /** Drops the samples whose time has not come, because the rules have taken them back. */
   forgetFuture(): void {
     for (const { all } of this.#tenants.values()) for (const series of all) series?.forgetFuture();
+  }
+
+  /** Returns a function for `FingerprintMap.prune`, which removes the chosen series from the other tables too. */
+  #remover(
+    { all, free, byMetric }: TenantSeries,
+    isChosen: (series: CachedSeries) => boolean,
+  ): (index: number) => boolean {
+    return (index) => {
+      const series = all[index];
+      if (series === undefined || !isChosen(series)) return false;
+      all[index] = undefined;
+      free.push(index);
+      const others = byMetric.get(series.metric);
+      others?.delete(series);
+      if (others?.size === 0) byMetric.delete(series.metric);
+      this.#size--;
+      return true;
+    };
+  }
+
+  /** Returns how many series there may be after the next record. */
+  #capacity(): number {
+    const { maxSeries } = this.#options;
+    if (this.#budget.hasRoomFor(0)) return maxSeries;
+    return Math.min(maxSeries, Math.max(this.#size, (this.#budget.limitBytes * OWN_SHARE) / SERIES_BYTES));
+  }
+
+  /** Takes places from the largest metric of a tenant that has over twice as many. Returns whether there is one. */
+  #makeRoomFor({ byFingerprint: own }: TenantSeries): boolean {
+    const largest = [...this.#tenants.values()].reduce((a, b) => (b.byFingerprint.size > a.byFingerprint.size ? b : a));
+    if (largest.byFingerprint.size <= 2 * own.size + 1) return false;
+    const metric = [...largest.byMetric.values()].reduce((a, b) => (b.size > a.size ? b : a));
+    const sizeBefore = this.#size;
+    const goal = sizeBefore - largest.byFingerprint.size * YIELDED_SHARE;
+    largest.byFingerprint.prune(this.#remover(largest, (series) => this.#size > goal && metric.has(series)));
+    this.#options.observer.refused(sizeBefore - this.#size);
+    return true;
   }
 
   #tenantOf(tenant: string): TenantSeries {
@@ -124,10 +169,13 @@ export class NewestSamples {
     const fingerprint = { high: 0, low: 0 };
     let series: CachedSeries | undefined;
     let newLabels: readonly Label[] = [];
+    const capacity = this.#capacity();
+    let isFull = false;
     const add = (timeMs: number, value: CachedSample['value']): void => {
       // Expired samples must not use up the series limit.
       if (timeMs < oldestMs) return;
-      series ??= this.#open(tenant, fingerprint, newLabels);
+      if (series === undefined) isFull ||= this.#size >= capacity && !this.#makeRoomFor(tenant);
+      if (!isFull) series ??= this.#open(tenant, fingerprint, newLabels);
       if (series === undefined) refuse();
       else series.add(timeMs, value, nowMs);
     };
@@ -139,7 +187,7 @@ export class NewestSamples {
         series = index === undefined ? undefined : tenant.all[index];
         if (series !== undefined) return ACCEPTED;
         // The labels of a series that finds no room are not needed.
-        if (this.#size >= this.#options.maxSeries) return ACCEPTED;
+        if (isFull) return ACCEPTED;
         newLabels = sortedLabels(labels());
         if (newLabels.some(({ name }) => name === METRIC_NAME)) return ACCEPTED;
         observer.unreadable('a series has no name');
@@ -155,8 +203,7 @@ export class NewestSamples {
     };
   }
 
-  #open(tenant: TenantSeries, { high, low }: Fingerprint, labels: readonly Label[]): CachedSeries | undefined {
-    if (this.#size >= this.#options.maxSeries) return undefined;
+  #open(tenant: TenantSeries, { high, low }: Fingerprint, labels: readonly Label[]): CachedSeries {
     const metric = labelValue(labels, METRIC_NAME);
     // Unlike a filtered list, a copy has no spare room.
     const series = new CachedSeries(metric, labels.filter(({ name }) => name !== METRIC_NAME).slice());

@@ -235,7 +235,7 @@ export class OpenTargets {
   }
 
   get #isCovered(): boolean {
-    return this.#options.state.index.floorMs(this.#key) < this.#oldestMs;
+    return this.#options.state.index.covers(this.#key, this.#oldestMs);
   }
 }
 

@@ -5,6 +5,7 @@ import { federationSettings, rollupSettings, rulePacker, RulesApi } from '@tande
 import { brokenSetReport, type GroupReport } from '@tandem/rollup/status';
 import { clusterLabelsOf, hasRuleSets, longestLookbackOf, mayBringLongWindows, RuleSets } from '@tandem/rule-sources';
 import { TandemError } from '@tandem/runtime/errors';
+import { processBudget } from '@tandem/runtime/memory';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
@@ -63,7 +64,12 @@ export function createRollupParts(
       })
     : undefined;
   const awaitsLongWindows = mayBringLongWindows(config.rollup);
-  const federation = createFederation({ ...common, rules, settings: federationSettings(config) });
+  const federation = createFederation({
+    ...common,
+    rules,
+    budget: processBudget(),
+    settings: federationSettings(config),
+  });
   const rulesGate = logGate('long windows', common.logger, async (signal) => {
     const planned = await startingRules(options, initial, signal);
     if (planned !== initial || sets !== undefined) running.reset(planned, await sets?.load(signal));
