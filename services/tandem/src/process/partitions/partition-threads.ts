@@ -4,6 +4,7 @@ import { PausableGroups } from '@tandem/log/pausable-groups';
 import { forwardsRollups } from '@tandem/rollup/setup';
 import { toCloneable } from '@tandem/runtime/config';
 import { type Component, Supervisor } from '@tandem/runtime/lifecycle';
+import { processBudget, spareBytes } from '@tandem/runtime/memory';
 import { gauge, joinValues, type Logger, type MetricValues } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';
 
@@ -166,7 +167,8 @@ export class PartitionThreads implements Component {
       const { threads: fixed } = this.#config.process;
       const delays = fixed === undefined && needsDelays(load) ? await meter.read() : meter.skip();
       if (this.#stopping.signal.aborted) return;
-      const change = (fixed ?? count.wanted(load, delays)) - load.busy.length;
+      const hasRoom = processBudget().usedBytes <= Math.max(0, spareBytes());
+      const change = (fixed ?? count.wanted(load, delays, hasRoom)) - load.busy.length;
       if (change !== 0) this.#changing = this.#change(change).finally(() => (this.#changing = undefined));
     }
   }

@@ -40,16 +40,24 @@ export class ThreadCount {
   #recent: number[] = [];
   #delays: Delays[] = [];
   #quietLooks = 0;
+  #looksWithRoom = Infinity;
 
   constructor(most: number) {
     this.#most = most;
   }
 
-  /** Returns how many threads there should be. */
-  wanted({ busy, holders, cores }: Load, delays: Delays | 'rebuilding'): number {
+  /**
+   * Returns how many threads there should be.
+   *
+   * @param hasRoom whether the state that would move fits into memory twice, as it must until the old copy is collected
+   */
+  wanted({ busy, holders, cores }: Load, delays: Delays | 'rebuilding', hasRoom = true): number {
     const threads = busy.length;
-    if (threads !== this.#threads || delays === 'rebuilding') this.#startOver(threads);
-    if (delays === 'rebuilding') return threads;
+    this.#looksWithRoom = hasRoom ? this.#looksWithRoom + 1 : 0;
+    // What has given way tries again within minutes, so room that has just come free is not there to stay.
+    const mustStay = delays === 'rebuilding' || this.#looksWithRoom < QUIET_LOOKS;
+    if (threads !== this.#threads || mustStay) this.#startOver(threads);
+    if (mustStay) return threads;
     // A thread that waits for a core or for the disk looks busy too, and another one would not help it.
     const working = (shares: readonly number[]): number => Math.min(sum(shares), cores);
     this.#recent = [...this.#recent, working(busy.slice(-holders)) / holders].slice(-BUSY_LOOKS);

@@ -10,6 +10,7 @@ interface Work {
   /** What the machine gives the process. */
   readonly cores?: number;
   readonly isRebuilding?: boolean;
+  readonly hasRoom?: boolean;
   /** The delay of each consumer, so many seconds into the phase. */
   readonly delays?: (second: number) => Record<string, number>;
 }
@@ -18,7 +19,7 @@ interface Work {
 function threadsThrough(most: number, ...phases: readonly Work[]): number[] {
   const count = new ThreadCount(most);
   const history = [1];
-  for (const { seconds, ingest, partitions, cores = Infinity, delays, isRebuilding = false } of phases) {
+  for (const { seconds, ingest, partitions, cores = Infinity, delays, hasRoom, isRebuilding = false } of phases) {
     for (let ms = 0; ms < seconds * 1000; ms += LOOK_MS) {
       const threads = history.at(-1) ?? 1;
       const holders = Math.max(1, threads - 1);
@@ -40,6 +41,7 @@ function threadsThrough(most: number, ...phases: readonly Work[]): number[] {
       const wanted = count.wanted(
         load,
         isRebuilding ? 'rebuilding' : new Map(Object.entries(delays?.(ms / 1000) ?? {})),
+        hasRoom,
       );
       if (wanted !== threads) history.push(wanted);
     }
@@ -50,6 +52,7 @@ function threadsThrough(most: number, ...phases: readonly Work[]): number[] {
 const even = (total: number): number[] => Array.from({ length: 12 }, () => total / 12);
 const SMALL: Work = { seconds: 3600, ingest: 0.1, partitions: even(0.1) };
 const LARGE: Work = { seconds: 3600, ingest: 0.8, partitions: even(2) };
+const SHORT: Work = { ...LARGE, hasRoom: false };
 const REBUILDING: Work = { ...LARGE, seconds: 40, isRebuilding: true };
 const behind = (delays: NonNullable<Work['delays']>): Work => ({ ...LARGE, seconds: 100, delays });
 const CATCHING_UP = behind((s) => ({ dedup: 200 - 2 * s }));
@@ -62,6 +65,8 @@ test.each<[string, number, readonly Work[], readonly number[]]>([
   ['they end after a peak', 8, [{ ...LARGE, seconds: 120 }, SMALL], [1, 2, 3, 4, 3, 2, 1]],
   ['a load at the threshold does not swing', 8, [{ ...SMALL, ingest: 0.01, partitions: even(0.81) }], [1, 2, 3]],
   ['nor does one large partition', 8, [{ ...SMALL, ingest: 0.5, partitions: [1] }], [1, 2, 3]],
+  ['none starts while memory is short, or soon after', 2, [SHORT, { ...LARGE, seconds: 300 }], [1]],
+  ['but one does once there has been room for long', 2, [SHORT, { ...LARGE, seconds: 340 }], [1, 2]],
   ['a restart that catches up gets none', 2, [REBUILDING, CATCHING_UP, SMALL], [1]],
   ['nor does a store that catches up beside a dead one', 2, [behind((s) => ({ dead: 9 * s, back: 100 - s }))], [1]],
   ['nor a backlog that shrinks by a fifth of the time', 2, [behind((s) => ({ dedup: 100 - s / 5 }))], [1]],
