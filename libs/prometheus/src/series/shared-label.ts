@@ -3,8 +3,6 @@ import type { Label } from './label.ts';
 
 const WORD = 4;
 
-// A value may begin with a byte order mark, which is part of it.
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const encoder = new TextEncoder();
 
 /** A text in UTF-8, as whole words. They are copied and compared four times as fast as its characters. */
@@ -94,23 +92,46 @@ export class SharedLabel implements Label {
   }
 }
 
-/** The cache has this many places, and a label pushes out the one in its place. Sharing only saves memory and time. */
+/** The cache has this many places. Sharing only saves memory and time. */
 const PLACES = 1 << 16;
 /** Longer labels are not cached, which bounds the cache's memory. */
 const MAX_CACHED_BYTES = 256;
 
-let cache: (SharedLabel | undefined)[] | undefined;
+/**
+ * A label pushes out the one in its place only when it comes a second time. Ids come once, and would otherwise push out
+ * all others and live just long enough to burden the old generation of the heap.
+ */
+class LabelCache {
+  readonly #labels = Array.from({ length: PLACES }, (): SharedLabel | undefined => undefined);
+  /** For each place, the high half of its label's hash, and that of the last label that was turned away. */
+  readonly #highs = new Int32Array(2 * PLACES);
+
+  find({ high, low }: LabelHasher): SharedLabel | undefined {
+    const place = low & (PLACES - 1);
+    return this.#highs[2 * place] === high ? this.#labels[place] : undefined;
+  }
+
+  offer(label: SharedLabel): void {
+    const place = label.low & (PLACES - 1);
+    if (this.#labels[place] === undefined || this.#highs[2 * place + 1] === label.high) {
+      this.#labels[place] = label;
+      this.#highs[2 * place] = label.high;
+    } else this.#highs[2 * place + 1] = label.high;
+  }
+}
+
+let cache: LabelCache | undefined;
 
 /** Reads labels from UTF-8 in a buffer. */
 export class LabelReader {
-  readonly #bytes: Uint8Array;
+  readonly #bytes: Buffer;
   readonly #view: DataView;
   readonly #hasher: LabelHasher;
   /** The last label at each index of a series. Neighbouring series have most of their labels in common. */
   readonly #previous: SharedLabel[] = [];
 
   constructor(bytes: Uint8Array) {
-    this.#bytes = bytes;
+    this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.#hasher = new LabelHasher(this.#view);
   }
@@ -122,20 +143,19 @@ export class LabelReader {
     const isSameName = previous?.nameUtf8.isAt(view, nameFrom, nameTo) === true;
     if (isSameName && previous.valueUtf8.isAt(view, valueFrom, valueTo)) return previous;
     this.#hasher.hash(nameFrom, nameTo, valueFrom, valueTo);
-    cache ??= Array.from({ length: PLACES }, () => undefined);
-    const place = this.#hasher.low & (PLACES - 1);
-    let label = cache[place];
+    cache ??= new LabelCache();
+    let label = cache.find(this.#hasher);
     // A sender can craft equal hashes, so the bytes decide.
     if (!label?.valueUtf8.isAt(view, valueFrom, valueTo) || !label.nameUtf8.isAt(view, nameFrom, nameTo)) {
       const name = isSameName ? { text: previous.name, utf8: previous.nameUtf8 } : this.#text(nameFrom, nameTo);
       label = new SharedLabel(name, this.#text(valueFrom, valueTo), this.#hasher);
-      if (nameTo - nameFrom + valueTo - valueFrom <= MAX_CACHED_BYTES) cache[place] = label;
+      if (nameTo - nameFrom + valueTo - valueFrom <= MAX_CACHED_BYTES) cache.offer(label);
     }
     return (this.#previous[index] = label);
   }
 
   #text(from: number, to: number): Text {
-    return { text: decoder.decode(this.#bytes.subarray(from, to)), utf8: new Utf8(this.#view, from, to) };
+    return { text: this.#bytes.toString('utf8', from, to), utf8: new Utf8(this.#view, from, to) };
   }
 }
 

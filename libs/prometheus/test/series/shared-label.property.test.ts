@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { LabelBlock, LabelHasher, sharedLabel } from '../../src/series/index.ts';
 
 const text = fc.oneof(
-  fc.constantFrom('', 'a', 'b', 'abcd', 'abcde', 'abcdf', 'x'.repeat(700)),
+  fc.constantFrom('', 'a', 'b', 'abcd', 'abcde', 'abcdf', '\uFEFFa', 'x'.repeat(700)),
   fc.string({ unit: anyCharacter }),
 );
 const label = fc.record({ name: text, value: text });
@@ -20,6 +20,15 @@ it('a shared label has the text and the hash of its bytes, whatever was shared b
       expect([shared.name, shared.value, shared.high, shared.low]).toEqual([name, value, hasher.high, hasher.low]);
     }),
   );
+});
+
+it('a label that has come twice is still shared after a flood of ids', () => {
+  const afterIds = (ids: number): unknown => {
+    for (let id = 0; id < ids; id++) sharedLabel({ name: 'order', value: `${ids}-${id}` });
+    return sharedLabel({ name: 'job', value: 'web' });
+  };
+  afterIds(1);
+  expect(afterIds(2)).toBe(afterIds(200_000));
 });
 
 it('a block has the bytes of each series, whatever it shares with the one before', () => {
