@@ -24,6 +24,7 @@ export class LeafLists {
   #lists = [NO_LEAVES];
   /** The number of series that each list holds. */
   readonly #sizes: number[] = [];
+  readonly #leaves = new Map<LeafList, readonly Leaf[]>();
   #root = emptyNode();
   /** A leaf that gives way leaves one series after the other, and most of them have the same list. */
   #removal: { readonly leaf: LeafState; readonly from: number; readonly to: number } | undefined;
@@ -53,6 +54,11 @@ export class LeafLists {
 
   selecting(series: number): LeafList {
     return series < 0 ? NO_LEAVES : (this.#lists[this.#selecting.at(series)] ?? NO_LEAVES);
+  }
+
+  /** Series with the same leaves get the very same array. */
+  leavesOf(series: number): readonly Leaf[] {
+    return entryOf(this.#leaves, this.selecting(series), () => this.selecting(series).map(({ leaf }) => leaf));
   }
 
   /** Returns each list that holds series, with their number. */
@@ -99,6 +105,7 @@ export class LeafLists {
     const kept = new Set(leaves);
     this.#root = emptyNode();
     this.#removal = undefined;
+    this.#leaves.clear();
     this.#lists = this.#lists.map((list) => list.filter((leaf) => kept.has(leaf)));
   }
 

@@ -386,7 +386,7 @@ export class SourceStage {
 
   /** Returns the leaves that select a series. */
   leavesOf(series: number): readonly Leaf[] {
-    return this.#lists.selecting(series).map(({ leaf }) => leaf);
+    return this.#lists.leavesOf(series);
   }
 
   /** Whether a leaf with this long window selects a series. */

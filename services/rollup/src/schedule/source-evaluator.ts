@@ -20,6 +20,7 @@ import {
   withoutLevelLanes,
 } from '@tandem/rules/lanes';
 import { type RuleWindows, SourceWindows, type TenantSeries, type WindowsBudget } from '@tandem/rules/source';
+import { entryOf } from '@tandem/runtime/maps';
 
 import { type Horizon, LaneClocks, type Waiting } from './lane-clocks.ts';
 import { LateTotals } from './late-totals.ts';
@@ -115,13 +116,30 @@ export class SourceEvaluator {
     this.lateTotals.retain(this.#groups);
   }
 
-  /** Returns the last evaluation of each group for which a sample is late, because that one should have covered it. */
-  missedBy(tenant: string, stage: TenantSeries, series: number, timeMs: number): readonly EmittedEvaluation[] {
-    if (timeMs > this.#schedule.newestMs) return NONE;
-    const emitted = this.#schedule.emittedSince(timeMs, tenant, stage.clusterOf(series));
-    if (emitted.length === 0) return NONE;
-    const leaves = new Set(stage.leavesOf(series).map(({ id }) => id));
-    return emitted.filter(({ group }) => group.leaves.some(({ id }) => leaves.has(id)));
+  /**
+   * Returns a function that finds the last evaluation of each group for which a sample is late, because that one should
+   * have covered it. It is valid until the next evaluation. The samples of a scrape share one search, so that a sender
+   * which has fallen behind does not cost more than one that is on time.
+   */
+  missedIn(tenant: string, stage: TenantSeries): (series: number, timeMs: number) => readonly EmittedEvaluation[] {
+    const last = { timeMs: NaN, cluster: '', emitted: NONE };
+    const byLeaves = new Map<object, readonly EmittedEvaluation[]>();
+    return (series, timeMs) => {
+      if (timeMs > this.#schedule.newestMs) return NONE;
+      const cluster = stage.clusterOf(series);
+      if (timeMs !== last.timeMs || cluster !== last.cluster) {
+        last.timeMs = timeMs;
+        last.cluster = cluster;
+        last.emitted = this.#schedule.emittedSince(timeMs, tenant, cluster);
+        byLeaves.clear();
+      }
+      if (last.emitted.length === 0) return NONE;
+      const leaves = stage.leavesOf(series);
+      return entryOf(byLeaves, leaves, () => {
+        const ids = new Set(leaves.map(({ id }) => id));
+        return last.emitted.filter(({ group }) => group.leaves.some(({ id }) => ids.has(id)));
+      });
+    };
   }
 
   /** Whether a group waits for all its samples. */

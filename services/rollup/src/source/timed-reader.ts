@@ -29,6 +29,7 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
   const { evaluator, stage, sender, oldestMs, isFill, observer, onSelected } = options;
   const { tenant, cluster } = sender.name;
   const pace = evaluator.senders.paceOf(stage);
+  const missedBy = evaluator.missedIn(tenant, stage);
   const mayAddLate = observer !== undefined && evaluator.addsLate(tenant, oldestMs);
   /** The current sample's value, which is NaN for a marker or a histogram. */
   let value = NaN;
@@ -36,7 +37,7 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
   /** Labels can only be decoded when their series begins. */
   let name: { readonly fingerprint: string; readonly labels: readonly Label[] } | undefined;
   const reportLate = (series: number, timeMs: number): void => {
-    for (const evaluation of evaluator.missedBy(tenant, stage, series, timeMs)) {
+    for (const evaluation of missedBy(series, timeMs)) {
       const { group, timeMs: evaluatedMs } = evaluation;
       observer?.late(group.id);
       // Alerts do not wait for a series that ends, or for a standby, so that is no fault of the cluster.
