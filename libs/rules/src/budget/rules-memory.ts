@@ -184,8 +184,9 @@ export class RulesMemory {
 
   #isLargest(bytes: number): boolean {
     this.#largestBytes ??= bytesOf(this.#largestConsumer());
-    this.#account.hold(this.#bytes(), this.#largestBytes);
-    return this.#budget.isLargest(bytes);
+    const heldBytes = this.#bytes();
+    this.#account.hold(heldBytes, this.#largestBytes);
+    return heldBytes + bytes > this.#budget.keptBytes && this.#budget.isLargest(bytes);
   }
 }
 

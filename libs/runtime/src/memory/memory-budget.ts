@@ -81,7 +81,7 @@ export class MemoryBudget {
       },
       mustGiveWay: () =>
         holding.largestBytes > 0 &&
-        holding.bytes > this.#keptBytes() &&
+        holding.bytes > this.keptBytes &&
         this.usedBytes > this.limitBytes &&
         this.#ledger.isLargest(holding.largestBytes),
       close: () => {
@@ -91,13 +91,13 @@ export class MemoryBudget {
     };
   }
 
-  /** Returns what one holder may keep in any case. */
-  #keptBytes(): number {
+  /** What one holder may keep in any case. */
+  get keptBytes(): number {
     return this.limitBytes * Math.min(KEPT_SHARE.each, KEPT_SHARE.all / this.#ledger.threads() / this.#holdings.size);
   }
 
   #publish(): void {
-    const keptBytes = this.#keptBytes();
+    const { keptBytes } = this;
     let bytes = 0;
     let largestBytes = 0;
     for (const holding of this.#holdings) {
