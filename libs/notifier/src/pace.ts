@@ -38,6 +38,8 @@ export class Pace {
   #usualDelayMs: number;
   /** During a catch-up, how far the evaluations had got at the start of the current window. */
   #window: { readonly startMs: number; readonly timeMs: number } | undefined;
+  /** During a catch-up, the delay with which the evaluations went on after their last pause. */
+  #resumedDelayMs = Infinity;
   /** While the evaluations keep pace at a later delay than they used to have, that earlier one and the present one. */
   #lag: { earlierMs: number; delayMs: number } | undefined;
 
@@ -61,8 +63,8 @@ export class Pace {
   add(arrival: Arrival): void {
     const { timeMs, appendedAtMs, intervalMs, dueAtMs = -Infinity } = arrival;
     this.#followLag(arrival);
-    // The pause before this evaluation says nothing about the speed of those that follow it.
-    if (this.isCatchingUp && isOverdue(this.#newest, appendedAtMs)) this.#window = { startMs: appendedAtMs, timeMs };
+    if (!this.isCatchingUp) this.#resumedDelayMs = Infinity;
+    else if (isOverdue(this.#newest, appendedAtMs)) this.#resumeWith(arrival);
     const excessMs = delayOf(arrival) - this.#usualDelayMs - intervalMs;
     // Waiting for a series that ends is routine, and must cost no page.
     if (excessMs < CLOSE_MS || appendedAtMs - dueAtMs < JITTER_MS) this.#window = undefined;
@@ -85,6 +87,17 @@ export class Pace {
     const isGaining = timeMs - this.#window.timeMs > elapsedMs * CATCH_UP_SPEED;
     this.#window = isGaining ? { startMs: nowMs, timeMs } : undefined;
     if (!isGaining) this.#lagBy(delayOf(this.#newest));
+  }
+
+  /**
+   * One pause says nothing about the speed of the evaluations that follow it. But if they are 100 s late after one pause
+   * and 115 s after the next, they are too slow to catch up, and alerts must not wait for that.
+   */
+  #resumeWith(arrival: Arrival): void {
+    const isGaining = delayOf(arrival) < this.#resumedDelayMs;
+    this.#resumedDelayMs = delayOf(arrival);
+    this.#window = isGaining ? { startMs: arrival.appendedAtMs, timeMs: arrival.timeMs } : undefined;
+    if (!isGaining) this.#lagBy(delayOf(arrival));
   }
 
   /** Evaluations that fall behind little by little have not stood still, so they have no backlog to work through. */
