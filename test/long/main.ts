@@ -7,6 +7,7 @@ import { ROOT } from '@tandem/testing';
 
 import { judge } from '../chaos/installation/judge.ts';
 import { judgeRules } from '../chaos/installation/judge-rules.ts';
+import { judgeWarnings } from '../chaos/installation/judge-warnings.ts';
 import { runInstallation } from '../chaos/installation/run.ts';
 import { printReport } from '../harness/report/report.ts';
 import { settleAll } from '../harness/stage/cleanup.ts';
@@ -152,16 +153,18 @@ async function compareInstallation(script: string | undefined): Promise<void> {
   const failover = judgeFailover(run);
   for (const { text } of [...outcome.findings, ...failover.findings]) fail(`installation: ${text}\n`);
   const rules = judgeRules(run, true);
-  for (const finding of rules.findings) fail(`installation: ${finding}\n`);
+  const warnings = script === undefined ? judgeWarnings(run, true) : undefined;
+  for (const finding of [...rules.findings, ...(warnings?.findings ?? [])]) fail(`installation: ${finding}\n`);
   const reduced = judgeReduced(run);
   for (const finding of reduced.findings) fail(`installation: reduced store: ${finding}\n`);
   outcome.excuses.print('the installation');
   failover.excuses.print('the failover');
   rules.excuses.print('the rules');
+  warnings?.excuses.print('the warnings');
   reduced.excuses.print('the reduced store');
   const isThisBuild = script === undefined;
   writeSamples(run, isThisBuild);
-  await printReport(installationReport(run, { outcome, failover, rules, reduced }, isThisBuild));
+  await printReport(installationReport(run, { outcome, failover, rules, reduced, warnings }, isThisBuild));
 }
 
 async function runMixedPairs(): Promise<void> {

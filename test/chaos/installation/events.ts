@@ -26,6 +26,7 @@ export interface PastEvent extends Span {
   readonly name: string;
 }
 
+export const TARGETS_BLOCKED = 'the elected replica cannot reach some targets, and an exporter moves';
 export const ELECTED_KILLED = 'the elected replica is killed, until the plain way has failed over';
 export const TANDEM_KILLED = 'Tandem is killed and started again';
 
@@ -37,7 +38,7 @@ const RELOADED: readonly Rollout[] = ['reload-standby-first', 'reload-elected-fi
 const ALL_RESTARTED: readonly Rollout[] = [...RELOADED, 'restart-standby-first', 'restart-elected-first'];
 
 const EVENTS: readonly Event[] = [
-  { name: 'the elected replica cannot reach some targets, and an exporter moves', act: blockAndEvict, steps: 0.7 },
+  { name: TARGETS_BLOCKED, act: blockAndEvict, steps: 0.7 },
   {
     name: 'each replica reloads with renames of its own',
     act: ofPairs(({ elected, standby }) =>

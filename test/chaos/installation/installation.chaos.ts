@@ -22,7 +22,7 @@ const describeWith = await requires(
 afterAll(cleanUpOpenRuns);
 
 describeWith('an ordinary installation', () => {
-  test("has no wrong answer, recorded value or page where an HA tracker's is right, through restarts, kills and rollouts", async () => {
+  test("has no wrong answer, recorded value or page where an HA tracker's is right, and no needless warning, through restarts, kills and rollouts", async () => {
     const run = await runInstallation(SHORT_PLAN);
     const { findings, excuses } = judgeInGate(run);
     excuses.print('the installation');

@@ -42,6 +42,7 @@ describe("the gate's judge of the installation", () => {
     ['a rate that is always 5 % too high', withRate(1.05), '5.0% too high'],
     ['a rate that is always 5 % too low', withRate(0.95), '5.0% too low'],
     ['a rate that is 40 % off for one window', withRate(0.6, 20_000), '40.0% too low'],
+    ['a run without a look at warnings', { ...SOUND, checkups: [] }, 'doctor has never run'],
     ['a run without answers', { ...SOUND, asked: [] }, 'the plain way is never right'],
   ])('finds %s', (_, run, finding) => {
     expect(judgeInGate(run).findings.map(({ text }) => text)).toContainEqual(expect.stringContaining(finding));

@@ -45,6 +45,8 @@ export interface Plan {
   readonly slackMs: number;
   /** The time between two live answers to a question. */
   readonly askEveryMs: number;
+  /** The time between two runs of `tandem doctor`. Most of its findings last for five minutes. */
+  readonly checkEveryMs: number;
   /** Patterns for the names of series that are not sent, which makes a run cheaper. */
   readonly unsent: readonly string[];
   /** What each rollout changes. Every change has a target of its own. */
@@ -87,6 +89,7 @@ export const SHORT_PLAN: Plan = {
   batchMs: 1000,
   slackMs: 3000,
   askEveryMs: 3000,
+  checkEveryMs: 60_000,
   unsent: [
     '(go|process|promhttp|pushgateway|nodejs)_.*',
     'node_(cpu|memory|scrape)_.*',

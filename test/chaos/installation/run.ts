@@ -1,3 +1,4 @@
+import { sleep } from '@tandem/runtime/time';
 import { delay, runTandem, until } from '@tandem/testing';
 
 import type { Span } from '../../harness/data/samples.ts';
@@ -12,6 +13,7 @@ import { type Question, questionsOf } from './questions.ts';
 import { askRecordings, hasRecordedPast, type Recording } from './recordings.ts';
 import { askReduced, type BothAnswers } from './reduced.ts';
 import { type Stage, withStage } from './stage.ts';
+import { type Checkup, checkUp } from './warnings.ts';
 
 export type When = 'live' | 'afterwards';
 
@@ -47,6 +49,8 @@ export interface Run extends Pick<Stage, 'sent' | 'stored' | 'pages'> {
   readonly asked: readonly Asked[];
   readonly recordings: readonly Recording[];
   readonly reduced: Readonly<Record<When, readonly BothAnswers[]>>;
+  /** An earlier build has none, because the shipped alerts are those of this one. */
+  readonly checkups: readonly Checkup[];
   /** They help to explain a finding, and are not judged. */
   readonly elections: readonly Election[];
   readonly statements: readonly Statement[];
@@ -76,6 +80,10 @@ export function runInstallation(plan: Plan, { script, report }: RunOptions = {})
     };
     const elections: Election[] = [];
     const reducedLive: BothAnswers[] = [];
+    const checkups: Checkup[] = [];
+    const check = async (): Promise<void> => {
+      if (script === undefined) checkups.push(await checkUp(stage.tandem, stage.monitor));
+    };
     const fromMs = Date.now();
     const over = new AbortController();
     const [events] = await settleAll([
@@ -85,11 +93,13 @@ export function runInstallation(plan: Plan, { script, report }: RunOptions = {})
       repeat(plan.askEveryMs, over.signal, () => askAll('live', now)),
       repeat(plan.askEveryMs, over.signal, async () => void reducedLive.push(...(await askReduced(stage, now)))),
       repeat(plan.askEveryMs, over.signal, () => followElections(stage, elections)),
+      afterEachPause(plan.checkEveryMs, over.signal, check),
     ]);
     const endedMs = Date.now();
     await untilStored(stage, endedMs).catch(() => say("some series have not reached Tandem's store"));
     say('waiting for the last results and pages');
     await untilRuled(stage, fromMs, endedMs).catch(() => say('some results or pages have not come from Tandem'));
+    await check();
     say('asking both stores');
     await stage.plainWay.flush();
     await askAll('afterwards', () => ({ fromMs, toMs: endedMs }));
@@ -109,6 +119,7 @@ export function runInstallation(plan: Plan, { script, report }: RunOptions = {})
       recordings: recordings.flat(),
       reduced: { live: reducedLive, afterwards: await askReduced(stage, () => ({ fromMs, toMs: endedMs })) },
       pages: [...stage.pages],
+      checkups,
       elections,
       sent,
       stored,
@@ -134,6 +145,10 @@ function emptyAnswers({ clusters }: Plan, { query, of = () => true }: Question):
 
 async function repeat(everyMs: number, over: AbortSignal, work: () => Promise<void>): Promise<void> {
   while (!over.aborted) await settleAll([work(), delay(everyMs)]);
+}
+
+async function afterEachPause(pauseMs: number, over: AbortSignal, work: () => Promise<void>): Promise<void> {
+  while (await sleep(pauseMs, over)) await work();
 }
 
 /** Asks both stores one question about the same moments. */

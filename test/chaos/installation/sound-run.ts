@@ -32,6 +32,7 @@ export function soundRun(whole: Plan): Run {
     ]),
     stored: { tandem: scrapesAt(scrapeTimesMs(plan)), plain: scrapesAt(scrapeTimesMs(plan)) },
     reduced: { live: [], afterwards: [] },
+    checkups: [{ fromMs: 0, toMs: 0, problems: [], alerts: [] }],
     elections: [],
     statements: [],
     versions: [],

@@ -29,12 +29,15 @@ import { PUSHED } from './questions.ts';
 import { isRuleResult, OWN_GROUP, writeRules } from './rules.ts';
 import { launchSender, type Sender } from './senders.ts';
 import { type Addresses, leafScrapeConfigs } from './shapes.ts';
+import { launchMonitor } from './warnings.ts';
 import { World } from './world.ts';
 
 export interface Stage {
   readonly world: World;
   readonly exporters: Exporters;
   readonly tandem: TandemPeer;
+  /** It evaluates the shipped alerts. */
+  readonly monitor: Peer;
   readonly plainWay: PlainWay;
   readonly stores: Readonly<Record<Way, Peer>>;
   /** It gets the aggregates of every job, if the plan has it. */
@@ -110,10 +113,13 @@ async function launchStage(plan: Plan, script: string | undefined, keep: Keep): 
     { name: 'store', url: store.writeUrl },
     ...(reduced === undefined ? [] : [{ name: 'reduced', url: `${reduced.url}/api/v1/write`, aggregate: [EVERY_JOB] }]),
   ];
-  const own = JSON.stringify({ dedup: plan.dedup, rollup, forward: { targets } });
+  // Without this key, doctor rightly warns of an open console. An earlier build may not know it.
+  const web = script === undefined ? { allowed_hosts: ['localhost'] } : undefined;
+  const own = JSON.stringify({ web, dedup: plan.dedup, rollup, forward: { targets } });
   // An earlier build may not know the keys of today's production configuration.
   const config = plan.isProduction === true && script === undefined ? inProduction(own) : own;
   const tandem = keep(await launchTandem({ command: 'up', config, script }));
+  const monitor = keep(await launchMonitor(tandem));
   const addresses: Addresses = { ...real, standIns: exporters.address, tandem: new URL(tandem.url).host };
 
   const senders = new Map<string, Sender>();
@@ -139,7 +145,7 @@ async function launchStage(plan: Plan, script: string | undefined, keep: Keep): 
   };
   await settleAll(plan.clusters.map(launchCluster));
   const stores = { tandem: tandemStore, plain: plainStore };
-  return { world, exporters, tandem, plainWay, stores, reduced, senders, sent, stored, pages: pager.pages };
+  return { world, exporters, tandem, monitor, plainWay, stores, reduced, senders, sent, stored, pages: pager.pages };
 }
 
 /** Starts a proxy that records the writes that the server at `url` accepts. */

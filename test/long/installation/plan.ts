@@ -14,6 +14,7 @@ export const LONG_PLAN: Plan = {
   batchMs: 5000,
   slackMs: 1500,
   askEveryMs: 2000,
+  checkEveryMs: 30_000,
   unsent: [],
   rollouts: {
     'reload-standby-first': CHANGES,

@@ -5,6 +5,7 @@ import { describeMachine, machineText } from '@tandem/testing';
 
 import type { Outcome, Verdict } from '../../chaos/installation/judge.ts';
 import { LATER_MS, type RulesOutcome } from '../../chaos/installation/judge-rules.ts';
+import type { WarningsOutcome } from '../../chaos/installation/judge-warnings.ts';
 import { type Run, secondsOf, type When } from '../../chaos/installation/run.ts';
 import { table } from '../../harness/report/markdown.ts';
 import { type Report, RESULTS } from '../../harness/report/report.ts';
@@ -16,11 +17,12 @@ interface Judged {
   readonly failover: Failover;
   readonly rules: RulesOutcome;
   readonly reduced: ReducedOutcome;
+  readonly warnings: WarningsOutcome | undefined;
 }
 
 export function installationReport(
   run: Run,
-  { outcome, failover, rules, reduced }: Judged,
+  { outcome, failover, rules, reduced, warnings }: Judged,
   isThisBuild: boolean,
 ): Report {
   const { plan, originMs, endedMs, events, elections, statements } = run;
@@ -29,7 +31,7 @@ export function installationReport(
   const findings = [
     ...outcome.findings,
     ...failover.findings,
-    ...[...rules.findings, ...reduced.findings].map((text) => ({ text })),
+    ...[...rules.findings, ...reduced.findings, ...(warnings?.findings ?? [])].map((text) => ({ text })),
   ];
   const transitsMs = outcome.transits.map(({ fromMs, toMs }) => toMs - fromMs).toSorted((a, b) => a - b);
   const clusters = plan.clusters.map(({ name }) => name).join(', ');
