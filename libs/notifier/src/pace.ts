@@ -102,7 +102,8 @@ export class Pace {
 
   /** Evaluations that fall behind little by little have not stood still, so they have no backlog to work through. */
   #isSlippingWith(arrival: Arrival): boolean {
-    const slipMs = delayOf(arrival) - delayOf(this.#newest);
+    const isFirst = arrival === this.#newest;
+    const slipMs = delayOf(arrival) - (isFirst ? this.#usualDelayMs : delayOf(this.#newest));
     return !this.isCatchingUp && slipMs >= 0 && slipMs <= arrival.intervalMs + SLIP_MS;
   }
 

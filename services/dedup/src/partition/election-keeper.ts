@@ -12,7 +12,7 @@ import {
   isSettings,
 } from '@tandem/records';
 
-import type { Departure } from '../clusters/cluster-life.ts';
+import type { Departure } from '../senders/cluster-life.ts';
 import { causeFields, clusterOutput, leaseOf, type WrittenCluster } from '../clusters/cluster-records.ts';
 import type { ClusterSilence } from '../election/cluster-silences.ts';
 import { type ClusterState, isCluster } from '../election/cluster-state.ts';

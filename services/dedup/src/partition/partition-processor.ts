@@ -2,7 +2,7 @@ import type { LogRecord } from '@tandem/log';
 import { FAR_AHEAD_MS } from '@tandem/prometheus/series';
 import { barrierRecord, decodeSamplesHeaders, readHeader, senderRecord } from '@tandem/records';
 
-import { ClusterLife } from '../clusters/cluster-life.ts';
+import { ClusterLife } from '../senders/cluster-life.ts';
 import { fillStatus, type ShardStatus } from '../clusters/cluster-status.ts';
 import { isLimit } from '../clusters/observer.ts';
 import type { JudgedRecord } from '../election/election-table.ts';

@@ -1,7 +1,7 @@
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
 import { agentKey, type AgentNote, clusterIdOf, clusterKey, encodeSamplesNote, unpairedKey } from '@tandem/records';
 
-import type { ClusterLife } from '../clusters/cluster-life.ts';
+import type { ClusterLife } from './cluster-life.ts';
 import type { PartitionContext } from '../context.ts';
 import { afterRequest, type AgentState, isEnding } from '../election/agent-state.ts';
 import type { ClusterSilence, ClusterSilences } from '../election/cluster-silences.ts';

@@ -3,18 +3,22 @@
 import { clusterIdOf, clusterKey, singleKey } from '@tandem/records';
 
 import type { AgentState } from '../election/agent-state.ts';
-import { aliveAtOf, usualStepMs, type Watched } from '../election/cluster-silences.ts';
+import { aliveAtOf, type ClusterSilences, usualStepMs, type Watched } from '../election/cluster-silences.ts';
 import type { ClusterState } from '../election/cluster-state.ts';
+import type { ElectionTable } from '../election/election-table.ts';
 import type { SeriesIndex } from '../output/series-index.ts';
-import type { ClaimState } from '../partition/claim-state.ts';
 import { type ClusterName, tableKeyOf } from '../replica-record.ts';
+import type { PartitionSettings } from '../settings/partition-settings.ts';
 import type { WorkSettings } from '../settings/settings.ts';
 
 /** Why nobody misses a silent sender. */
 export type Departure = 'ephemeral' | 'targets-ended' | 'replaced' | 'forgotten';
 
 /** What the partition of a cluster's key knows. */
-interface Knowledge extends Pick<ClaimState, 'elections' | 'silences' | 'activeSettings'> {
+interface Knowledge {
+  readonly elections: ElectionTable;
+  readonly silences: ClusterSilences;
+  readonly activeSettings: PartitionSettings;
   readonly index: SeriesIndex;
 }
 
@@ -42,8 +46,8 @@ export class ClusterLife {
   ): Departure | undefined {
     const isOutlived = agent?.standing === 'sending' && this.#isOutlived(pair, agent, isSilent);
     if (isOutlived && (agent.sinceMs > aliveAtOf(pair) || this.#goesOnUnpaired(name))) return 'replaced';
-    if (!isSilent) return undefined;
-    if (this.#settings.isEphemeral?.(name.cluster) === true) return 'ephemeral';
+    if (isSilent && this.#settings.isEphemeral?.(name.cluster) === true) return 'ephemeral';
+    if (!isSilent && !(pair.kind === 'elected' && this.#isOverdue(pair))) return undefined;
     const { haveEnded } = this.#known.index.targets(tableKeyOf(clusterKey(name.tenant, name.cluster)));
     return haveEnded ? 'targets-ended' : undefined;
   }
@@ -59,14 +63,18 @@ export class ClusterLife {
     return forgetAfterMs > 0 && silences.nowMs - agent.heardAtMs >= forgetAfterMs ? 'forgotten' : undefined;
   }
 
-  /**
-   * Checks whether senders have missed a request while others of their name go on. The rules wait for both, so a verdict
-   * must not take as long as one of silence. If it is wrong, the next request takes it back.
-   */
+  /** Checks whether senders have missed a request while others of their name go on. */
   #isOutlived(senders: Watched, others: Watched, isSilent: boolean): boolean {
+    return (isSilent || this.#isOverdue(senders)) && aliveAtOf(others) > aliveAtOf(senders);
+  }
+
+  /**
+   * The rules wait for senders until they are gone, so that verdict must not take as long as one of silence. If it is
+   * wrong, the next request takes it back.
+   */
+  #isOverdue(senders: Watched): boolean {
     const stepMs = usualStepMs(senders);
-    const isOverdue = stepMs > 0 && this.#known.silences.nowMs > aliveAtOf(senders) + stepMs + BATCH_DEADLINE_MS;
-    return (isSilent || isOverdue) && aliveAtOf(others) > aliveAtOf(senders);
+    return stepMs > 0 && this.#known.silences.nowMs > aliveAtOf(senders) + stepMs + BATCH_DEADLINE_MS;
   }
 
   /** Checks whether most series of a pair have newer samples without a replica label, as when one replica lost it first. */
