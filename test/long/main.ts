@@ -15,6 +15,10 @@ import { aggregatesReport } from './aggregates/report.ts';
 import { runAggregates } from './aggregates/run.ts';
 import { compareAlertingRules } from './alerting-rules/compare.ts';
 import { measureClicks } from './console/clicks.ts';
+import { explosionOutcomeOf } from './explosion/outcome.ts';
+import { type ExplosionPlan, WHOLE_SERIES } from './explosion/plan.ts';
+import { explosionReport } from './explosion/report.ts';
+import { runExplosion } from './explosion/run.ts';
 import { readJournal } from './fleet/journal.ts';
 import { fleetOutcomeOf } from './fleet/outcome.ts';
 import { MINUTE_MS, planOf, WHOLE_CUT_MS } from './fleet/plan.ts';
@@ -42,6 +46,7 @@ const USAGE = `usage: npm run long -- [mixed|alerts|console] [--faults=<list>] [
        npm run long -- installation [--tandem=<file>]
        npm run long -- rules <folder> [--match=<text>]
        npm run long -- fleet [<folder>] [--cut=<minutes>] [--journal=<file>]
+       npm run long -- explosion <folder> [--series=<n>] [--kafka]
        npm run long -- soak|aggregates|kafka
 
 Runs real Prometheus pairs through Tandem on Kafka and Redis, injects a fault into each elected replica, and compares
@@ -57,6 +62,9 @@ faults or intervals are chosen, the mixed run goes beside them. Every run prints
   soak         run a week on a driven clock, and judge whether memory and the log level off, instead (12 minutes)
   aggregates   compare queries on a raw and a reduced store, through churn and faults, instead (12 minutes)
   kafka        rotate every secret, restart and reassign three brokers, and scale each service, instead
+  explosion    flood the image with one tenant's series, under the rules in a folder, instead (up to 25 minutes)
+  --series     how far that tenant grows (default ${WHOLE_SERIES})
+  --kafka      flood separate services on Kafka
   --cut        the minutes for which one cluster is cut off (default 60)
   --journal    judge the results/fleet.jsonl of an earlier run again
   --tandem     the bin/tandem.js of another build
@@ -73,8 +81,10 @@ const { values, positionals } = parseArgs({
     faults: { type: 'string', default: FAULTS.join(',') },
     intervals: { type: 'string', default: INTERVALS.map(({ id }) => id).join(',') },
     journal: { type: 'string' },
+    kafka: { type: 'boolean', default: false },
     match: { type: 'string', default: '' },
     parallel: { type: 'string', default: '2' },
+    series: { type: 'string', default: String(WHOLE_SERIES) },
     tandem: { type: 'string' },
   },
 });
@@ -88,6 +98,8 @@ if (command === 'rules' && folder !== undefined && more.length === 1) {
   if (!(await compareAlertingRules(folder, values.match, report))) fail('some rules differ, or there are none\n');
 } else if (command === 'fleet' && more.length <= 1 && Number(values.cut) > 0) {
   await compareFleet(Number(values.cut) * MINUTE_MS, values.journal);
+} else if (command === 'explosion' && folder !== undefined && more.length === 1 && Number(values.series) > 0) {
+  await explode({ log: values.kafka ? 'kafka' : 'embedded', series: Number(values.series), rules: folder });
 } else if (
   more.length > 0 ||
   (values.tandem !== undefined && command !== 'installation') ||
@@ -135,6 +147,12 @@ async function compareFleet(cutMs: number, earlier: string | undefined): Promise
   for (const finding of outcome.findings) fail(`fleet: ${finding}\n`);
   outcome.excuses.print('the fleet');
   await printReport(fleetReport(entries, outcome));
+}
+
+async function explode(plan: ExplosionPlan): Promise<void> {
+  const outcome = explosionOutcomeOf(await runExplosion(plan, report));
+  for (const finding of outcome.findings) fail(`explosion: ${finding}\n`);
+  await printReport(explosionReport(plan, outcome));
 }
 
 async function soak(): Promise<void> {
