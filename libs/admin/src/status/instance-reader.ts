@@ -29,10 +29,14 @@ interface InstanceReaderOptions {
 interface Entry {
   readonly report: InstanceReport;
   readonly appendedAtMs: number;
+  /** How far the clock seemed ahead of the log's at each of the last reports. */
+  readonly skewsMs: readonly number[];
   readonly history: RateHistory;
 }
 
 const MAX_INSTANCES = 1000;
+/** A slow append looks like a clock that is behind, so the least skew of this many reports counts. */
+const SKEW_REPORTS = 6;
 /** The first answer gives the log at least this long. */
 const MIN_LOAD_MS = 5000;
 const BETWEEN_READS_MS = 2000;
@@ -74,7 +78,9 @@ export class InstanceReader {
     const all = others.map((entry) => instanceOf(entry.report, logNowMs - entry.appendedAtMs, entry));
     const histories = others.map(({ history }) => ({ history, nowMs: logNowMs }));
     if (own !== undefined && ownReport !== undefined) {
-      all.push(instanceOf(ownReport, now() - ownReport.sentAtMs, this.#entries.get(ownReport.id)));
+      // This process runs, however long it has taken to write its report.
+      const ageMs = Math.min(now() - ownReport.sentAtMs, SILENT_AFTER_MS);
+      all.push(instanceOf(ownReport, ageMs, this.#entries.get(ownReport.id)));
       histories.push({ history: own.history, nowMs: now() });
     }
     return {
@@ -143,7 +149,8 @@ export class InstanceReader {
     const history = known?.history ?? new RateHistory();
     history.add(record.timestampMs, decoded.value);
     const report = { ...decoded.value, rules: decoded.value.rules ?? known?.report.rules ?? null };
-    this.#entries.set(id, { report, appendedAtMs: record.timestampMs, history });
+    const skewsMs = [...(known?.skewsMs ?? []), report.sentAtMs - record.timestampMs].slice(-SKEW_REPORTS);
+    this.#entries.set(id, { report, appendedAtMs: record.timestampMs, skewsMs, history });
   }
 
   /** A read stalls during an outage, so only a ping can tell it from instances that have all gone silent. */
@@ -190,7 +197,7 @@ function idOf({ key }: LogRecord): string {
 }
 
 function instanceOf(report: InstanceReport, ageMs: number, logged: Entry | undefined): Instance {
-  const clockSkewMs = logged === undefined ? null : logged.report.sentAtMs - logged.appendedAtMs;
+  const clockSkewMs = logged?.skewsMs.toSorted((a, b) => Math.abs(a) - Math.abs(b))[0] ?? null;
   return { report, ageMs: Math.max(0, ageMs), isSilent: ageMs > SILENT_AFTER_MS, clockSkewMs };
 }
 

@@ -18,13 +18,13 @@ afterEach(() => {
   jest.useRealTimers();
 });
 
-async function setUp({ hasTopic = true, isService = false } = {}) {
+async function setUp({ hasTopic = true, isService = false, ownAgeMs = 0 } = {}) {
   const now = (): number => Date.now();
   const log = new MemoryLog(new MemoryLogStorage(now));
   if (hasTopic) await log.createTopics(topicSettings({ prefix: 'tandem.', partitions: 1 }));
   const topic = new InstancesTopic('tandem.', log);
   const { signal } = stopping;
-  const latest = () => Promise.resolve(reportOf({}, { id: 'own', url: 'own', sentAtMs: now() }));
+  const latest = () => Promise.resolve(reportOf({}, { id: 'own', url: 'own', sentAtMs: now() - ownAgeMs }));
   const own = isService ? { history: new RateHistory(), latest } : undefined;
   const reader = new InstanceReader({ topic, own, signal, now });
   return {
@@ -90,6 +90,24 @@ test.each([
     expect(await states(5000)).toContain('b');
   }
   expect(await states(0)).toEqual(expected);
+});
+
+test('a report that reaches the log late does not count as a wrong clock, unless all recent ones do', async () => {
+  const { reader, report } = await setUp();
+  const skewAfter = async (lateMs: number): Promise<number | null | undefined> => {
+    await report('a', 0, { sentAtMs: Date.now() - lateMs });
+    await jest.advanceTimersByTimeAsync(5000);
+    return (await reader.current()).instances[0]?.clockSkewMs;
+  };
+  await skewAfter(20);
+  expect(await skewAfter(15_000)).toBe(-20);
+  for (let reports = 0; reports < 6; reports++) await skewAfter(15_000);
+  expect(await skewAfter(15_000)).toBe(-15_000);
+});
+
+test('a busy process does not take itself for dead', async () => {
+  const { states } = await setUp({ isService: true, ownAgeMs: 60_000 });
+  expect(await states(0)).toEqual(['own']);
 });
 
 test('an instance that dies is silent, then forgotten, and a service deletes its key', async () => {
