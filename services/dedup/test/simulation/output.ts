@@ -1,5 +1,5 @@
 import type { LogRecord } from '@tandem/log';
-import { decodeDedupedHeaders, type Election, electionRecord, isWatermark, watermarkOf } from '@tandem/records';
+import { decodeDedupedHeaders, type Election, electionRecord, HEADER, isWatermark, watermarkOf } from '@tandem/records';
 import { decompress, readSamples } from '@tandem/remote-write';
 
 import { T0, TOPICS } from '../support/pipeline.ts';
@@ -36,8 +36,13 @@ export function outputOf(storage: SimulatedStorage): Output {
     const found: number[] = [];
     const decidedMs = decisionTimes(storage, partition);
     for (const record of storage.records(TOPICS.deduped, partition)) {
-      if (isWatermark(record.headers)) found.push((watermarkOf(record.headers) ?? NaN) - T0);
-      else series.read(record, found.at(-1) ?? -Infinity, decidedMs.get(record) ?? { decidedMs: NaN, earliestMs: NaN });
+      if (!isWatermark(record.headers)) {
+        series.read(record, found.at(-1) ?? -Infinity, decidedMs.get(record) ?? { decidedMs: NaN, earliestMs: NaN });
+        continue;
+      }
+      const watermarkMs = (watermarkOf(record.headers) ?? NaN) - T0;
+      // The note that a cluster has ended repeats the current watermark.
+      if (!(HEADER.noSender in record.headers && watermarkMs === found.at(-1))) found.push(watermarkMs);
     }
     return found;
   });
