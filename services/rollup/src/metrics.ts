@@ -63,7 +63,7 @@ export const ROLLUP_METRICS = {
   }),
   incomplete: counter({
     name: 'tandem_rollup_incomplete_evaluations_total',
-    help: 'Rule group evaluations that ran without samples of a cluster, because it was silent or late. Alerts count once they have lacked them for a minute. The cluster is empty for senders that are neither a pair nor a single agent.',
+    help: 'Rule group evaluations that ran without samples of a silent or late cluster. Alerts count once they have lacked them for a minute. The cluster is empty for senders that are neither pairs nor single agents.',
     labels: ['tenant', 'cluster'],
   }),
   selectedSamples: counter({

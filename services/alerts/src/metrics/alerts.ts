@@ -32,7 +32,7 @@ export const INTAKE_METRICS = {
   }),
   dropped: counter({
     name: 'tandem_alerts_dropped_alerts_total',
-    help: 'Alerts dropped, by reason: outbox-full (too many are waiting for the log), late-copy (its episode was already resolved, which is normal with several senders), stale (it may have expired in its sender’s queue, or while the process was frozen), memory (one of Tandem’s own rules has more alerts than fit into the memory budget).',
+    help: 'Alerts dropped, by reason: outbox-full (too many wait for the log), late-copy (already resolved, which is normal with several senders), stale (it may have expired on its way), memory (a rule’s alerts exceed the memory budget).',
     labels: ['reason'],
   }),
   waiting: gauge({

@@ -1,4 +1,4 @@
-import { type LogRecord, type RecordReader } from '@tandem/log';
+import type { LogRecord, RecordReader } from '@tandem/log';
 import { CARRIED_KIND, HEADER, isBody, partitionOfBody } from '@tandem/records';
 
 export interface KeysToRead {

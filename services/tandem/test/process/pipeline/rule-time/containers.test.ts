@@ -36,7 +36,7 @@ function replicaOf(name: string, from: number, isScraped: (at: number, node: str
 const STANDBY = replicaOf('b', 10);
 
 /** Plays the senders, expects every result to be right, and calls `each` at every step once containers end. */
-async function play(senders: readonly Agent[], each?: (stage: Stage) => Promise<void>): Promise<void> {
+async function expectRightResults(senders: readonly Agent[], each?: (stage: Stage) => Promise<void>): Promise<void> {
   const { arrivals } = new Agents(senders);
   const stage = new Stage({ rules: { xs: 'sum(x)' }, interval: `${EVERY}s`, requests: [], arrivals });
   await stage.run(async () => {
@@ -49,7 +49,7 @@ async function play(senders: readonly Agent[], each?: (stage: Stage) => Promise<
 }
 
 test('containers that end delay no result, before or after a failover', () =>
-  play([...replicaOf('a', 1, (at) => at < 150), ...STANDBY], (stage) => within(stage, 'xs', 35)()));
+  expectRightResults([...replicaOf('a', 1, (at) => at < 150), ...STANDBY], (stage) => within(stage, 'xs', 35)()));
 
 test('results wait for the containers of a node that the elected replica misses', () =>
-  play([...replicaOf('a', 1, (at, node) => node === 'node-0' || at < 140 || at > 180), ...STANDBY]));
+  expectRightResults([...replicaOf('a', 1, (at, node) => node === 'node-0' || at < 140 || at > 180), ...STANDBY]));
