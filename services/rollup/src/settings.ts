@@ -16,6 +16,8 @@ export interface RollupSettings {
   };
   /** Dedup's consumer group. Its offsets distinguish an idle partition from one that dedup has not read. */
   readonly dedupGroup: string;
+  /** Regular expressions for the names of clusters that may end at any time. */
+  readonly ephemeralClusters?: readonly string[];
   /** The lag of dedup's watermarks behind the wall clock. */
   readonly watermarkDelayMs: number;
   /** Whether a group runs ahead of the watermark once its senders have shown that its samples are complete. */

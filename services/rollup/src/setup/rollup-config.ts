@@ -32,6 +32,7 @@ export interface RollupConfig extends StreamConfig {
   readonly dedup: {
     readonly cluster_label: string;
     readonly overrides: readonly { readonly tenant: string; readonly cluster_label?: string | undefined }[];
+    readonly ephemeral_clusters: readonly string[];
     readonly forget_after: number;
     readonly watermark_delay: number;
     readonly watermark_early: boolean;

@@ -31,6 +31,7 @@ export function rollupSettings(config: RollupConfig): RollupSettings {
       layout: topic('layout'),
     },
     dedupGroup: `${stream.kafka.topic_prefix}dedup`,
+    ephemeralClusters: dedup.ephemeral_clusters,
     watermarkDelayMs: dedup.watermark_delay,
     isEarly: dedup.watermark_early,
     alertDelayMs: config.rollup.alerting.max_delay ?? (keepsWaiting ? undefined : ALERT_DELAY_MS),

@@ -1,5 +1,6 @@
 // Decides which evaluations count as incomplete. A recorded value that lacks a sample is wrong for good. Alerts run
 // without the newest samples at every restart or failover of a sender, as they would in a store, and catch up.
+import { compileAnchored } from '@tandem/prometheus/series';
 import { hasRecordingRules, type Leaf } from '@tandem/rules/groups';
 import { isRecordingLane, recordingLaneOf } from '@tandem/rules/lanes';
 
@@ -11,12 +12,18 @@ import type { DueEvaluation } from '../schedule/source-evaluator.ts';
 /** Alerts count as incomplete once they have lacked a sample for this long, which is longer than a failover. */
 const ALERTS_LACK_MS = 60_000;
 
+/** Returns a test for the clusters whose silence is no lack. Their samples still count if they come late after all. */
+export function ephemeralAmong(patterns: readonly string[] = []): (name: SenderName) => boolean {
+  const compiled = patterns.map(compileAnchored);
+  return ({ cluster }) => cluster !== '' && compiled.some((each) => each.ok && each.value.matches(cluster));
+}
+
 /** Marks and returns the senders that a group reads and that have not come as far as its evaluation. */
-export function noteLacking(due: DueEvaluation): Iterable<SenderName> {
+export function noteLacking(due: DueEvaluation, isEphemeral: (name: SenderName) => boolean): Iterable<SenderName> {
   const { group, timeMs } = due;
   const lacking = new Map<string, SenderName>();
   for (const sender of due.senders) {
-    if (!lacks(due, sender)) continue;
+    if (!lacks(due, sender) || isEphemeral(sender.name)) continue;
     sender.missedMs.set(group.id, timeMs);
     lacking.set(JSON.stringify(sender.name), sender.name);
   }

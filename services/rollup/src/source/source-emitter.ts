@@ -4,6 +4,7 @@ import { isEvaluation } from '@tandem/rules/groups';
 
 import type { LongWindows } from '../long-windows/long-windows.ts';
 import type { Horizon, Waiting } from '../schedule/lane-clocks.ts';
+import type { SenderName } from '../schedule/sender-clock.ts';
 import type { DueEvaluation } from '../schedule/source-evaluator.ts';
 import { noteLacking } from './incomplete.ts';
 import { keptOf } from './kept-windows.ts';
@@ -24,6 +25,7 @@ interface SourceEmitterOptions {
   readonly losses: Pick<Losses, 'of'>;
   readonly present: Present;
   readonly observer: SourceObserver;
+  readonly isEphemeral: (name: SenderName) => boolean;
   readonly waiting: () => Waiting;
   /** When the source got its claim, Unix ms. */
   readonly startedAtMs: number;
@@ -85,7 +87,8 @@ export class SourceEmitter {
       dueAtMs: isPrompt ? nowMs : undefined,
     };
     await commits.outbox.add(due.run(), step, () => commits.midway());
-    for (const sender of isEvaluation(group, timeMs) ? noteLacking(due) : []) observer.incomplete(sender);
+    for (const sender of isEvaluation(group, timeMs) ? noteLacking(due, this.#options.isEphemeral) : [])
+      observer.incomplete(sender);
     // Either way, other partitions get their turn between evaluations.
     await (commits.outbox.isFull ? commits.midway() : nextTurn());
   }

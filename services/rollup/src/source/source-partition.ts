@@ -13,6 +13,7 @@ import { isStillToCome } from '../sample-times.ts';
 import type { Waiting } from '../schedule/lane-clocks.ts';
 import { checkIntervalOf } from '../settings.ts';
 import type { ActiveRules } from '../versions/active-rules.ts';
+import { ephemeralAmong } from './incomplete.ts';
 import { loadNews, loadRecord, type ReplaySource } from './load-samples.ts';
 import { Losses } from './losses.ts';
 import type { Metronome } from './metronome.ts';
@@ -139,6 +140,7 @@ export class SourcePartition {
         losses,
         present,
         observer,
+        isEphemeral: ephemeralAmong(settings.ephemeralClusters),
         waiting,
         startedAtMs: this.#startedAtMs,
         failed: this.#failed.signal,

@@ -74,6 +74,7 @@ test.each([
     await stage.passTo(300, SCRAPE_INTERVAL);
     const isShown = (await stage.metrics.render()).includes(`silent_seconds{user="anonymous",cluster="${cluster}"}`);
     expect(isShown).toBe(pages !== ENDED);
+    expect((await stage.metrics.render()).includes('incomplete_evaluations_total{')).toBe(pages !== ENDED);
   });
   expect(pagesOf(pager)).toEqual(pages);
 });
