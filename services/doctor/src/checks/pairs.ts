@@ -7,9 +7,16 @@ import { MAX_LISTED, pairFindings, type PairsSnapshot } from '@tandem/pairs';
 import type { DoctorConfig } from '../config.ts';
 import type { Outcome } from './check.ts';
 
-export function judgeSenders({ pairs, counts, strays }: PairsSnapshot): Outcome {
-  if (pairs.length + strays.length === 0) return { skipped: 'no sender with both labels has been seen' };
-  const summary = `${plural(counts.clusters, 'cluster')} with ${plural(counts.replicas, 'replica')}`;
+export function judgeSenders({
+  pairs,
+  counts,
+  agents,
+  strays,
+}: Pick<PairsSnapshot, 'pairs' | 'counts' | 'agents' | 'strays'>): Outcome {
+  if (counts.clusters + agents + strays.length === 0) return { skipped: 'no sender with both labels has been seen' };
+  const ofPairs = `${plural(counts.clusters, 'cluster')} with ${plural(counts.replicas, 'replica')}`;
+  const ofAgents = plural(agents, 'single agent');
+  const summary = agents === 0 ? ofPairs : counts.clusters === 0 ? ofAgents : `${ofPairs}, and ${ofAgents}`;
   return { summary, findings: [...pairFindingsOn(pairs, 'senders'), ...strays] };
 }
 

@@ -52,12 +52,12 @@ export interface ClusterState extends ClusterName {
 type ShardState = Shard & { readonly behindMs: number | undefined };
 
 /** A cluster whose senders have no replica label. */
-export interface AgentState extends ClusterName {
+export interface AgentState extends ClusterName, Pick<Sender, 'sinceMs' | 'heardAtMs'> {
   /** While its clock says that it is silent, for how long. */
   readonly unheardMs: number | null;
 }
 
-interface ClustersSnapshot {
+export interface ClustersSnapshot {
   /** Sorted by tenant, then by cluster. */
   readonly clusters: readonly ClusterState[];
   /** The unpaired senders, sorted by tenant. */
@@ -98,8 +98,9 @@ export class ClusterTable {
       if (!decoded.ok) return;
       const cluster = readHeader(record.headers, 'agent');
       const unheardMs = readHeader(record.headers, 'unheardMs') ?? null;
+      const { tenant, sinceMs, heardAtMs } = decoded.value;
       if (cluster === undefined) this.#senders.set(key, decoded.value);
-      else this.#agents.set(key, { tenant: decoded.value.tenant, cluster, unheardMs });
+      else this.#agents.set(key, { tenant, cluster, sinceMs, heardAtMs, unheardMs });
     } else this.#newest.set(key, decodeState(record, partition) ?? 'unreadable');
   }
 

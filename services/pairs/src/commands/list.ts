@@ -4,9 +4,10 @@ import { formatSpan, formatTimeAndAge, NOTHING, rfc3339 } from '@tandem/admin/te
 import { unreadableNote } from '@tandem/admin/text/words';
 import { unpairedVerdict, type UnpairedVerdict } from '@tandem/dedup/election';
 import type { RecordReader } from '@tandem/log';
-import type { Sender } from '@tandem/records';
+import { type Sender, senderId } from '@tandem/records';
 
 import {
+  type ClustersSnapshot,
   type ClusterState,
   hasOwnSenders,
   isStillSending,
@@ -45,21 +46,29 @@ export async function listClusters(reader: RecordReader, topics: HaTopics, query
   const matchesTenant = (entry: { readonly tenant: string }): boolean =>
     tenant === undefined || entry.tenant === tenant;
   const clusters = state.clusters.filter(matchesTenant).filter(hasOwnSenders);
-  const senders = state.senders
+  const senders = unpairedSenders(state, nowMs)
     .filter(matchesTenant)
-    .filter((sender) => isStillSending(sender, nowMs))
     .map((sender) => ({ ...sender, verdict: unpairedVerdict(sender) }));
   const rows = clusters.map((clusterState) => clusterRow(clusterState, nowMs));
   const tables = [
     ...(clusters.length === 0 ? [] : [formatTable(HEAD, rows)]),
     ...(senders.length === 0 ? [] : [sendersText(senders, nowMs)]),
   ];
+  const isEmpty = clusters.length === 0 && !state.agents.some(matchesTenant);
   return {
     result: [...clusters.map(clusterJson), ...senders.map(senderJson)],
     text: tables.join('\n\n'),
     notes: unreadableNote(topics.clusters, state.unreadable),
-    nothing: clusters.length === 0 ? `no clusters${tenant === undefined ? '' : ' of this tenant'}` : undefined,
+    nothing: isEmpty ? `no clusters${tenant === undefined ? '' : ' of this tenant'}` : undefined,
   };
+}
+
+/** Ingest's reports are minutes old, and miss a sender whose requests have guests. An agent's own state has neither fault. */
+function unpairedSenders({ agents, senders }: ClustersSnapshot, nowMs: number): readonly Sender[] {
+  const idOf = ({ tenant, cluster, replica }: Sender): string => senderId(tenant, cluster, replica);
+  const singles = agents.map((agent) => ({ ...agent, replica: null }));
+  const ids = new Set(singles.map(idOf));
+  return [...singles, ...senders.filter((sender) => isStillSending(sender, nowMs) && !ids.has(idOf(sender)))];
 }
 
 function sendersText(senders: readonly SenderStatus[], nowMs: number): string {

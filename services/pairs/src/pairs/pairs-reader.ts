@@ -25,6 +25,8 @@ export interface PairsSnapshot {
   readonly pairs: readonly Pair[];
   /** Replicas that are gone do not count. */
   readonly counts: { readonly clusters: number; readonly replicas: number; readonly failoversIn24h: number };
+  /** The number of further clusters, which have only senders without a replica label. */
+  readonly agents: number;
   /** The worst come first, and many of one kind are summarised. */
   readonly findings: readonly Finding[];
   /** The findings that belong to no cluster. They are among `findings` too. */
@@ -194,6 +196,7 @@ function judgeAll(
   return {
     pairs,
     counts,
+    agents: singles.size,
     strays,
     findings: [...pairFindings(pairs), ...strays].sort(
       (a, b) => Number(b.health === 'failing') - Number(a.health === 'failing'),

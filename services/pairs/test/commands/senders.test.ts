@@ -4,7 +4,7 @@ import { printed } from '@tandem/admin/test/printed';
 import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord } from '@tandem/log';
 import type { MemoryLog } from '@tandem/log/memory';
-import { type Sender, senderKey, senderRecord } from '@tandem/records';
+import { agentKey, headersOf, type Sender, senderKey, senderRecord } from '@tandem/records';
 
 import { listClusters as listClustersAnswer } from '../../src/commands/list.ts';
 import { showCluster as showClusterAnswer } from '../../src/commands/show.ts';
@@ -96,4 +96,20 @@ describe('sender verdicts', () => {
       { tenant: 't', cluster: null, replica: 'r1', verdict: 'cluster-label-missing' },
     ]);
   });
+});
+
+it('lists every single agent once, with the time of its last request', async () => {
+  const agent = (cluster: string, heardAtMs: number): OutgoingRecord => {
+    const record = senderOutput({ cluster, replica: null, heardAtMs });
+    return { ...record, key: agentKey('t', cluster), headers: { ...record.headers, ...headersOf({ agent: cluster }) } };
+  };
+  const reported = senderOutput({ cluster: 'us', replica: null });
+  await log.append([reported, agent('us', NOW), agent('eu', NOW), agent('silent', NOW - 60 * MINUTE)]);
+  const verdict = 'replica-label-missing';
+  expect(parsed(await list({ json: true }))).toMatchObject([
+    { cluster: 'eu', replica: null, verdict, last_heard: '2026-03-01T12:03:00.000Z' },
+    { cluster: 'silent', replica: null, verdict, last_heard: '2026-03-01T11:03:00.000Z' },
+    { cluster: 'us', replica: null, verdict, last_heard: '2026-03-01T12:03:00.000Z' },
+  ]);
+  expect((await list()).notes).toEqual([]);
 });
