@@ -60,6 +60,9 @@ export interface TestRequest {
   /** The tenant's own replica label, which is also written to the record's headers. */
   readonly replicaLabel?: string;
   readonly cluster?: string;
+  /** Whether its series have the cluster label without a replica label. */
+  readonly isAgent?: boolean;
+  readonly isGuest?: true;
   readonly samples: readonly Sample[];
   readonly protocol?: BodyProtocol;
   readonly unordered?: boolean;
@@ -88,6 +91,7 @@ export function recordOf({ at, replica, replicaLabel, samples, ...more }: TestRe
           { name: 'job', value: 'j' },
         ]
       : []),
+    ...(more.isAgent === true ? [{ name: 'cluster', value: cluster }] : []),
     ...(replica === undefined
       ? []
       : [
@@ -109,7 +113,7 @@ export function recordOf({ at, replica, replicaLabel, samples, ...more }: TestRe
     value: compress(body),
     headers: encodeSamplesHeaders({
       tenant,
-      ...(replica === undefined ? {} : { pair: { cluster, replica } }),
+      ...(replica === undefined ? {} : { pair: { cluster, replica, ...(more.isGuest && { isGuest: true }) } }),
       protocol,
       samples: samples.length,
       ...(times.length === 0

@@ -16,6 +16,11 @@ import type { SampleReader } from './sample-reader.ts';
 const LISTED_MS = 780_000;
 /** Old records are forgotten this often, because that copies the lists. */
 const SWEEP_EVERY_MS = 60_000;
+/**
+ * Guests' records up to this size stay at hand. One missed scrape of an exporter leaves a hole under each of its names,
+ * and every name would read its scattered records again while the partition waits.
+ */
+const SMALL_BYTES = 4096;
 
 /**
  * Lists the recent records of all streams of a partition. It reads them once, when the first stream asks, and from then
@@ -47,6 +52,7 @@ export class PartitionRecords {
     if (this.#start === undefined || entry.headers.samples === 0) return undefined;
     const sent = new Listed(entry, runs ?? this.#reader.runsOf(entry), this.#options.state.elections.nowMs);
     this.of(streamId).add(sent);
+    if (sent.isGuest && sent.valueBytes <= SMALL_BYTES) this.#reader.keep(entry);
     return sent;
   }
 

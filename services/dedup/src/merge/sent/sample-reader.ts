@@ -13,7 +13,9 @@ import { streamEntryOf } from './read-again.ts';
 
 /** The newest bodies with samples of open targets stay in memory, because those are likely to be emitted soon. */
 const CACHE_BYTES = 4 * 1_048_576;
-const CACHE_MS = 60_000;
+const CACHE_MS = 120_000;
+/** A cached record takes about this much beside its value. */
+const ENTRY_BYTES = 1024;
 
 /** Which samples are counters is remembered for this many, because the targets of a record move at different times. */
 const COUNTER_BYTES = 4 * 1_048_576;
@@ -134,7 +136,7 @@ export class SampleReader {
       ? { ...entry.record, key: key && new Uint8Array(key), value: new Uint8Array(value) }
       : entry.record;
     this.#cache.set(offset, { record, headers: entry.headers });
-    this.#cachedBytes += value?.length ?? 0;
+    this.#cachedBytes += ENTRY_BYTES + (value?.length ?? 0);
     this.evict(timestampMs);
   }
 
@@ -142,7 +144,7 @@ export class SampleReader {
     for (const [offset, { record }] of this.#cache) {
       if (this.#cachedBytes <= CACHE_BYTES && record.timestampMs > nowMs - CACHE_MS) return;
       this.#cache.delete(offset);
-      this.#cachedBytes -= record.value?.length ?? 0;
+      this.#cachedBytes -= ENTRY_BYTES + (record.value?.length ?? 0);
     }
   }
 
