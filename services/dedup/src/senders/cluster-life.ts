@@ -1,12 +1,13 @@
 // Decides whether a cluster still misses its silent senders (SPEC.md, "The life of a cluster"). If it does, it pages
 // and its alerts are held. If they are gone, neither happens.
-import { clusterIdOf, clusterKey, singleKey } from '@tandem/records';
+import { clusterIdOf, clusterKey } from '@tandem/records';
 
 import type { AgentState } from '../election/agent-state.ts';
 import { aliveAtOf, type ClusterSilences, usualStepMs, type Watched } from '../election/cluster-silences.ts';
 import type { ClusterState } from '../election/cluster-state.ts';
 import type { ElectionTable } from '../election/election-table.ts';
 import type { SeriesIndex } from '../output/series-index.ts';
+import { goesOnUnpaired } from '../output/unpaired-successor.ts';
 import { type ClusterName, tableKeyOf } from '../replica-record.ts';
 import type { PartitionSettings } from '../settings/partition-settings.ts';
 import type { WorkSettings } from '../settings/settings.ts';
@@ -22,9 +23,6 @@ interface Knowledge {
   readonly index: SeriesIndex;
 }
 
-/** A pair still had the series that it sent within this time before its last sample. */
-const RECENT_MS = 300_000;
-const COMPARED_SERIES = 1000;
 /** Prometheus keeps a request back for this long by default. */
 const BATCH_DEADLINE_MS = 5000;
 
@@ -45,7 +43,7 @@ export class ClusterLife {
     agent: AgentState | undefined,
   ): Departure | undefined {
     const isOutlived = agent?.standing === 'sending' && this.#isOutlived(pair, agent, isSilent);
-    if (isOutlived && (agent.sinceMs > aliveAtOf(pair) || this.#goesOnUnpaired(name))) return 'replaced';
+    if (isOutlived && (agent.sinceMs > aliveAtOf(pair) || goesOnUnpaired(this.#known.index, name))) return 'replaced';
     if (isSilent && this.#settings.isEphemeral?.(name.cluster) === true) return 'ephemeral';
     if (!isSilent && !(pair.kind === 'elected' && this.#isOverdue(pair))) return undefined;
     const { haveEnded } = this.#known.index.targets(tableKeyOf(clusterKey(name.tenant, name.cluster)));
@@ -75,20 +73,5 @@ export class ClusterLife {
   #isOverdue(senders: Watched): boolean {
     const stepMs = usualStepMs(senders);
     return stepMs > 0 && this.#known.silences.nowMs > aliveAtOf(senders) + stepMs + BATCH_DEADLINE_MS;
-  }
-
-  /** Checks whether most series of a pair have newer samples without a replica label, as when one replica lost it first. */
-  #goesOnUnpaired({ tenant, cluster }: ClusterName): boolean {
-    const { index } = this.#known;
-    const key = tableKeyOf(clusterKey(tenant, cluster));
-    const own = index.table(key);
-    const unpaired = index.table(tableKeyOf(singleKey(tenant, cluster)));
-    const sinceMs = index.highMs(key) - RECENT_MS;
-    let surplus = 0;
-    for (let row = 0; row < own.size; row += Math.ceil(own.size / COMPARED_SERIES)) {
-      if (own.lastMs(row) < sinceMs || own.hasEnded(row)) continue;
-      surplus += (unpaired.get(own.high(row), own.low(row)) ?? -Infinity) > own.lastMs(row) ? 1 : -1;
-    }
-    return surplus > 0;
   }
 }

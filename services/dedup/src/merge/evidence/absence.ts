@@ -1,6 +1,8 @@
 // Tells whether the elected replica as a whole has stopped while a standby went on, long before an election does.
 import { LONGEST_INTERVAL_MS } from '@tandem/prometheus/series';
 
+import { goesOnUnpaired } from '../../output/unpaired-successor.ts';
+import type { Moment } from '../moment.ts';
 import type { OutputView } from '../output-view.ts';
 import type { RecentRecords } from '../sent/recent-records.ts';
 import { progressOf, type Situation } from '../situation.ts';
@@ -38,8 +40,7 @@ export function isElectedAway(view: OutputView, recent: RecentRecords): boolean 
   const heardAtMs = recent.inventory.heardAtMs(elected, nowMs) ?? own.heardAtMs;
   const isPassed = replicas.some((other) => other !== own && other.heardAtMs > heardAtMs);
   if (!mayLag && (nowMs - heardAtMs < BATCHES_MS || !isPassed)) return false;
-  const all = recent.since(nowMs - RECENT_MS);
-  const arrivals = all.every(({ isGuest }) => isGuest) ? all : all.filter(({ isGuest }) => !isGuest);
+  const arrivals = ownArrivals(recent, nowMs);
   const cadence = cadenceOf(arrivals, elected);
   const isBehind =
     mayLag && leadMs > DELIVERY_MS + cadence.electedMs && !isCatchingUp(arrivals, view.situation, cadence);
@@ -48,6 +49,20 @@ export function isElectedAway(view: OutputView, recent: RecentRecords): boolean 
   const standbysMs = arrivals.map(({ arrivedMs }) => arrivedMs).filter((arrivedMs) => arrivedMs > heardAtMs);
   if (!hasStopped(heardAtMs, standbysMs, nowMs, cadence)) return false;
   return nowMs - heardAtMs > LONGEST_INTERVAL_MS || owesScrape(view, recent, heardAtMs, cadence);
+}
+
+/** Checks whether an agent has taken the pair's series beyond all replicas. A store would refuse a fill behind it. */
+export function isSucceeded({ options, stream, open, view }: Moment): boolean {
+  if (stream.shard !== undefined) return false;
+  const arrivals = ownArrivals(open.recent, view.situation.nowMs);
+  const reachedMs = arrivals.reduce((most, { newestMs }) => Math.max(most, newestMs), -Infinity);
+  return goesOnUnpaired(options.state.index, stream.name, reachedMs);
+}
+
+/** Returns the recent records without the guests, unless the stream has nothing else. */
+function ownArrivals(recent: RecentRecords, nowMs: number): readonly Arrival[] {
+  const all = recent.since(nowMs - RECENT_MS);
+  return all.every(({ isGuest }) => isGuest) ? all : all.filter(({ isGuest }) => !isGuest);
 }
 
 /** Checks whether a pause would be unusual for the elected replica. */

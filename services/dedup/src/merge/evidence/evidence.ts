@@ -8,7 +8,7 @@ import type { Cohort, Scrape } from '../sent/cohorts.ts';
 import type { TargetOrigin } from '../sent/sample-reader.ts';
 import { isBacklog, progressOf } from '../situation.ts';
 import { BATCHES_MS, REMOVAL_INTERVALS, SILENCE_MS } from '../waits.ts';
-import { isElectedAway } from './absence.ts';
+import { isElectedAway, isSucceeded } from './absence.ts';
 import { Additions } from './additions.ts';
 import { contesting, type Disagreement } from './disagreements.ts';
 import type { Neighbours } from './neighbours.ts';
@@ -38,7 +38,7 @@ export class Evidence {
     this.#moment = moment;
     this.reports = new Reports(moment.view, moment.open);
     this.additions = new Additions(moment, this.reports);
-    this.isAway = isElectedAway(moment.view, moment.open.recent);
+    this.isAway = isElectedAway(moment.view, moment.open.recent) && !isSucceeded(moment);
   }
 
   async signsOf(subject: Subject): Promise<Signs> {

@@ -1,0 +1,53 @@
+import { describe, expect, test } from '@jest/globals';
+import { singleKey } from '@tandem/records';
+
+import { clockRecord, createInstance, emitted, recordOf, runToEnd, T0, TOPICS } from '../support/pipeline.ts';
+import { ScriptedLeases } from '../support/scripted-leases.ts';
+import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
+
+function every(step: number, from: number, until: number): readonly number[] {
+  return Array.from({ length: Math.floor((until - from) / step) + 1 }, (_, at) => from + at * step);
+}
+
+function scrape(at: number, replica: string, series = 'x'): TestRecord {
+  return recordOf({ at, replica, samples: [[series, at]] });
+}
+
+function agentScrape(at: number, series: string): TestRecord {
+  return { ...recordOf({ at, cluster: 'c', isAgent: true, samples: [[series, at]] }), key: singleKey('t', 'c') };
+}
+
+/** Returns the seconds of `x` in the order of the output. Dedup restarts at 350 s. */
+async function timesOf(records: readonly TestRecord[]): Promise<readonly number[]> {
+  const all = [...records, ...every(5, 204, 700).map(clockRecord)].sort((a, b) => a.timestampMs - b.timestampMs);
+  const restart = all.findIndex(({ timestampMs }) => timestampMs > T0 + 350_000);
+  const storage = new SimulatedStorage();
+  for (const part of [all.slice(0, restart), all.slice(restart)]) {
+    storage.append(TOPICS.samples, 0, part);
+    const log = new SimulatedLog(storage);
+    await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases() }), log);
+  }
+  return emitted(storage).flatMap((sample) => (sample.startsWith('x@') ? Number(sample.slice(2)) : []));
+}
+
+// Longer pauses make the elected replica's end look usual, until the merge has forgotten them six minutes later.
+describe.each([
+  ['steady', []],
+  ['uneven', [100, 140]],
+])('after the death of an elected replica whose requests were %s', (_, delayed: readonly number[]) => {
+  const pair = [
+    ...every(5, 0, 200).map((at) =>
+      recordOf({ at: delayed.includes(at) ? at + 4 : at, replica: 'b', samples: [['x', at]] }),
+    ),
+    ...every(5, 1, 206).map((at) => scrape(at, 'a')),
+  ];
+
+  test('no fill follows the newer samples of a standby that has dropped its replica label', async () => {
+    const times = await timesOf([...pair, ...every(5, 211, 250).map((at) => agentScrape(at, 'x'))]);
+    expect(times).toEqual(times.toSorted((a, b) => a - b));
+  });
+
+  test('an agent with other series prevents no fill', async () => {
+    expect(await timesOf([...pair, ...every(5, 211, 250).map((at) => agentScrape(at, 'y'))])).toContain(206);
+  });
+});
