@@ -111,6 +111,9 @@ export const HEADER_GROUPS = {
     replicaLabel: header('replica-label', TEXT, '3a42f4e', ['dedup', 'audit']).means(
       'The label to remove, if the tenant has its own.',
     ),
+    trueEnds: header('true-ends', FLAG, 'next', ['dedup']).means(
+      'Its series are guests, and the rest of their request shows that no failed scrape wrote their stale markers.',
+    ),
     resumed: header('resumed', FLAG, '5a7df2f6', ['dedup']).means(
       'Ingest started or recovered within 15 s, so other senders may not have retried yet.',
     ),

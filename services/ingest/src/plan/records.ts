@@ -26,6 +26,7 @@ import {
   toCompact,
 } from '@tandem/remote-write';
 
+import { guestsWithTrueEnds, type ScrapedPart } from '../guest-ends.ts';
 import type { RequestPart } from '../guests.ts';
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
 import type { IngestSettings } from '../settings.ts';
@@ -96,11 +97,13 @@ export function planRecords(
 /** What the whole request shows about the sender of one group. */
 interface Origin {
   readonly isGuest: boolean;
+  readonly hasTrueEnds?: boolean;
   readonly agent?: AgentHeaders | undefined;
 }
 
 /** A group with the targets of its samples. Only those of a pair are listed. */
 interface ListedGroup extends Group, RequestPart {
+  readonly runs: ScrapedPart['runs'];
   readonly headers: RunHeaders | undefined;
 }
 
@@ -108,7 +111,7 @@ function withRuns({ protocol, labels }: IncomingRequest, { key, body, summary }:
   const runs = key.kind === 'pair' ? targetRuns(protocol, body, labels.replicaLabel) : undefined;
   const headers = runs && formatRuns(runs, summary.minTimestampMs ?? 0);
   const samples = summary.samples + summary.histograms;
-  return { key, body, summary, samples, headers, runs: runs?.ok === true ? runs : { keys: [] } };
+  return { key, body, summary, samples, headers, runs: runs?.ok === true ? runs : { keys: [], scrapes: [] } };
 }
 
 function isTooLong(key: GroupKey): boolean {
@@ -143,9 +146,13 @@ function planSplit(
   if (result.groups.some(({ key }) => isTooLong(key))) return refuseTooLong();
   const groups = withAllDownTargets(result.groups).map((group) => withRuns(request, group));
   const guests = request.guests?.among(tenant, groups);
+  const ended = guestsWithTrueEnds(
+    groups.filter((group) => guests?.has(group) === true),
+    groups,
+  );
   const agents = findAgents(request, data, summary, groups);
   for (const group of groups) {
-    const origin = { isGuest: guests?.has(group) === true, agent: agents.sender };
+    const origin = { isGuest: guests?.has(group) === true, hasTrueEnds: ended.has(group), agent: agents.sender };
     const refusal = addGroup({ records, parts }, request, group, origin, settings);
     if (refusal !== undefined) return refusal;
   }
@@ -255,7 +262,7 @@ function buildRecordKey(tenant: string, key: GroupKey): Uint8Array {
 function buildHeaders(
   { tenant, labels, protocol, receivedAtMs, isResuming, isUnordered, counters }: IncomingRequest,
   { key, body: data, summary, headers: runHeaders }: ListedGroup,
-  { isGuest, agent }: Origin,
+  { isGuest, hasTrueEnds, agent }: Origin,
 ): SamplesHeaders {
   const { minTimestampMs, maxTimestampMs, upSamples, downSamples } = summary;
   const headers: Writable<SamplesHeaders> = {
@@ -273,6 +280,7 @@ function buildHeaders(
     if (key.shard !== undefined) headers.shard = key.shard;
     if (labels.defaults !== undefined) headers.replicaLabel = labels.replicaLabel;
     if (isResuming === true) headers.resumed = true;
+    if (hasTrueEnds === true) headers.trueEnds = true;
     Object.assign(headers, runHeaders);
     const listed = protocol === 'v1' ? counters?.headerOf(tenant, data) : undefined;
     if (listed !== undefined) headers.counters = listed;

@@ -176,6 +176,7 @@ export class ElectedGate implements SampleGate {
 
   /** Checks whether the output or this record shows data at a marker's time, an `up` that is not 0, or a removal. */
   #hasScrapedAt(finding: Finding, marker: Candidate): boolean {
+    if (this.#sent.hasTrueEnds) return true;
     const { timestampMs } = marker;
     if (finding.scraped?.[0] !== timestampMs) finding.scraped = [timestampMs, this.#findScrape(finding, marker)];
     return finding.scraped[1];

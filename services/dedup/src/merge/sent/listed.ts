@@ -17,6 +17,8 @@ export class Listed {
   readonly isUnordered: boolean;
   /** Whether the sender of another cluster has sent it under this replica's name. */
   readonly isGuest: boolean;
+  /** Whether ingest has seen that none of its stale markers is from a failed scrape. */
+  readonly hasTrueEnds: boolean;
   readonly runs: TargetRuns;
   /** Its oldest and its newest timestamp. */
   readonly oldestMs: number;
@@ -40,6 +42,7 @@ export class Listed {
     this.receivedAtMs = headers.receivedAtMs;
     this.isUnordered = headers.unordered === true;
     this.isGuest = readHeader(record.headers, 'guest') === true;
+    this.hasTrueEnds = headers.trueEnds === true;
     // A list that has grown keeps spare room, and its copy does not.
     this.runs = { keys: runs.keys.slice(), counts: runs.counts.slice() };
     this.samples = headers.samples;
