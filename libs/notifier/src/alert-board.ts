@@ -15,7 +15,7 @@ import { FEW_ALERTS_BYTES, type MemoryBudget } from '@tandem/runtime/memory';
 
 import { AnnouncedAlerts, type NewHomes, type Place, type Stored } from './announced-alerts.ts';
 import { fitRules } from './fit-snapshot.ts';
-import { isOverdue } from './pace.ts';
+import { isOverdue, isPunctual, Pace } from './pace.ts';
 import type { NotifierSettings } from './settings.ts';
 import { Summaries } from './summaries.ts';
 
@@ -167,6 +167,17 @@ export class AlertBoard {
     return { ...snapshot, rules };
   }
 
+  /** One late evaluation does not tell a lag from a backlog, but those under a renamed group's old name do. */
+  #paceOfNew(first: Stored): Pace {
+    for (const lanes of this.#groups.values()) {
+      const lane = lanes.get(first.cluster);
+      if (lane?.newest.tenant !== first.tenant || this.#options.isConfigured(lane.newest)) continue;
+      const pace = lane.pace.continuedBy(first);
+      if (pace !== undefined) return pace;
+    }
+    return new Pace(first, false);
+  }
+
   #addSnapshot(stored: Stored): void {
     const { tenant, cluster } = stored;
     const id = idOf(stored);
@@ -177,12 +188,14 @@ export class AlertBoard {
     const isRegrouped = whole !== undefined || (cluster === undefined && lanes.size > 0 && !lanes.has(undefined));
     if (isRegrouped) lanes.clear();
     for (const part of whole ? splitSnapshot(whole.present, this.#options.settings().clusterLabelOf(tenant)) : [])
-      lanes.set(part.cluster, new AnnouncedAlerts(id, part, true, this.#newHomesOf));
+      lanes.set(part.cluster, new AnnouncedAlerts(id, part, new Pace(part, true), this.#newHomesOf));
     const isInherited = stored.appendedAtMs < this.#startedAtMs;
     const group = lanes.get(cluster);
-    if (group === undefined)
-      lanes.set(cluster, new AnnouncedAlerts(id, stored, isInherited || isRegrouped, this.#newHomesOf));
-    else if (isFarAhead(group.newest.timeMs, Math.max(stored.timeMs, stored.appendedAtMs))) group.goBack(stored);
+    if (group === undefined) {
+      const isUsual = isInherited || isRegrouped || isPunctual(stored);
+      const pace = isUsual ? new Pace(stored, true) : this.#paceOfNew(stored);
+      lanes.set(cluster, new AnnouncedAlerts(id, stored, pace, this.#newHomesOf));
+    } else if (isFarAhead(group.newest.timeMs, Math.max(stored.timeMs, stored.appendedAtMs))) group.goBack(stored);
     else if (stored.timeMs > group.newest.timeMs || (stored.isFinal && stored.timeMs === group.newest.timeMs)) {
       const missed = group.add(stored);
       if (missed > 0 && !isInherited) this.#options.missed(missed);

@@ -74,13 +74,17 @@ export class AnnouncedAlerts {
   /** When the first of the snapshots after the present one arrived. */
   #waitingSinceMs: number | undefined;
 
-  /** @param isInherited whether the snapshot is from before this process, which shows the usual delay */
-  constructor(id: string, first: Stored, isInherited: boolean, newHomesOf: NewHomes) {
+  /** @param pace has seen the first snapshot */
+  constructor(id: string, first: Stored, pace: Pace, newHomesOf: NewHomes) {
     this.#id = id;
     this.#newHomesOf = newHomesOf;
     this.#newest = first;
-    this.#pace = new Pace(first, isInherited);
+    this.#pace = pace;
     this.#advance(first.appendedAtMs);
+  }
+
+  get pace(): Pick<Pace, 'continuedBy'> {
+    return this.#pace;
   }
 
   get newest(): Stored {
@@ -104,7 +108,7 @@ export class AnnouncedAlerts {
 
   /** Returns the number of alerts that this snapshot resolves and that were never announced. */
   add(snapshot: Stored): number {
-    this.#advance(snapshot.appendedAtMs);
+    this.#advance(snapshot.appendedAtMs, snapshot.isFinal);
     this.#newest = snapshot;
     // A final snapshot is not from an evaluation, so its time says nothing about their delay.
     if (!snapshot.isFinal) this.#pace.add(snapshot);
@@ -193,11 +197,12 @@ export class AnnouncedAlerts {
     return this.#newHomesOf({ place: this.#newest, rule, alert });
   }
 
-  #advance(atMs: number): void {
+  /** @param isLast whether no evaluation will follow the newest one, which then has no successor to wait for */
+  #advance(atMs: number, isLast = this.#newest.isFinal): void {
     const snapshot = this.#newest;
     if (snapshot === this.#present || (this.#pace.isCatchingUp && !snapshot.isFinal)) return;
     this.#waitingSinceMs ??= snapshot.appendedAtMs;
-    if (this.#pace.isLagging && !snapshot.isFinal && atMs < this.#waitingSinceMs + LAGGING_WAIT_MS) return;
+    if (this.#pace.isLagging && !isLast && atMs < this.#waitingSinceMs + LAGGING_WAIT_MS) return;
     this.#waitingSinceMs = undefined;
     const isFirst = this.#present === undefined;
     this.#present = snapshot;

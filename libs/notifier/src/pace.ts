@@ -22,6 +22,11 @@ export interface Arrival {
   readonly dueAtMs?: number | undefined;
 }
 
+/** Whether a first evaluation has come too soon to be part of a backlog. */
+export function isPunctual(first: Arrival): boolean {
+  return delayOf(first) <= FIRST_DELAY_MS;
+}
+
 /** Whether the next evaluation should have followed by now. */
 export function isOverdue({ appendedAtMs, intervalMs }: Omit<Arrival, 'timeMs'>, nowMs: number): boolean {
   return nowMs - appendedAtMs > intervalMs + JITTER_MS;
@@ -46,7 +51,7 @@ export class Pace {
   /** @param isUsual whether the first evaluation is known to have shown the present */
   constructor(first: Arrival, isUsual: boolean) {
     this.#newest = first;
-    this.#isKnown = isUsual || delayOf(first) <= FIRST_DELAY_MS;
+    this.#isKnown = isUsual || isPunctual(first);
     this.#usualDelayMs = Math.min(delayOf(first), isUsual ? Infinity : FIRST_DELAY_MS);
     this.add(first);
   }
@@ -58,6 +63,20 @@ export class Pace {
   /** Whether any evaluation may be the first of a catch-up, because they all come later than they used to. */
   get isLagging(): boolean {
     return this.#lag !== undefined;
+  }
+
+  /** Returns a copy that has gone on with another group's evaluation, if that is the next one after its own. */
+  continuedBy(next: Arrival): Pace | undefined {
+    const stepMs = next.timeMs - this.#newest.timeMs;
+    if (stepMs <= 0 || stepMs > next.intervalMs) return undefined;
+    const pace = new Pace(this.#newest, true);
+    pace.#isKnown = this.#isKnown;
+    pace.#usualDelayMs = this.#usualDelayMs;
+    pace.#window = this.#window;
+    pace.#resumedDelayMs = this.#resumedDelayMs;
+    pace.#lag = this.#lag && { ...this.#lag };
+    pace.add(next);
+    return pace;
   }
 
   add(arrival: Arrival): void {

@@ -103,38 +103,6 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     what: 'A sample that later requests have overtaken is not put back in order.',
     violations: ['as the only replica: s1 is out of order at 57', 'in a pair: s1 is out of order at 56'],
   },
-  {
-    test: 'differential',
-    seed: 100_212,
-    subject: 'alerting rules',
-    what: 'An alert fires for a series that has just ended, because its marker waits longer for the standby than alerts do.',
-    violations: [
-      'Each db resolves at 354 s, and at 330 s in Prometheus',
-      'Own db fires at 342 s only in Tandem',
-      'Own db resolves at 351 s only in Tandem',
-    ],
-  },
-  {
-    test: 'differential',
-    seed: 100_235,
-    subject: 'alerting rules',
-    what: 'A lagging cluster pages late after its rule file is renamed and Tandem restarts.',
-    violations: ['OwnPast west fires at 402 s, and at 315 s in Prometheus'],
-  },
-  {
-    test: 'differential',
-    seed: 100_244,
-    subject: 'alerting rules',
-    what: 'An alert fires one evaluation late while its cluster begins to lag.',
-    violations: ['OwnPast west fires at 384 s, and at 315 s in Prometheus'],
-  },
-  {
-    test: 'differential',
-    seed: 100_261,
-    subject: 'alerting rules',
-    what: 'An agent that lags by a minute pages 99 s late when its group is renamed.',
-    violations: ['OwnPast edge fires at 375 s only in Prometheus', 'OwnPast edge fires at 534 s only in Tandem'],
-  },
 ];
 
 export function knownFailuresOf(test: KnownFailure['test']): readonly KnownFailure[] {

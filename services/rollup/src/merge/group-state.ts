@@ -205,7 +205,7 @@ export class GroupState {
         this.#evaluateFor(lane, timeMs, lanes.get(lane), { pass: 'whole', isReplayed: true, missing });
     }
     if (!this.isNew(evaluation)) return [];
-    const alerted = (this.#alerted ??= { ...this.#earlierLanes, atMs: this.#alerts.timeMs });
+    const alerted = (this.#alerted ??= this.#alertedBy(before));
     const isDue = (lane: Lane): boolean =>
       (this.#newPassOf(lane, evaluation) ?? 'recording') !== 'recording' && timeMs > timeOf(alerted, lane);
     const alerts = this.#alerts.begin(planned, this.isPrimary, { timeMs, lanes: all, includes: isDue, missing });
@@ -225,6 +225,13 @@ export class GroupState {
         steps.length + elements.length + ended.length + left.length > 0 ||
         outcomes.some(({ problem }) => problem !== undefined),
     );
+  }
+
+  /** After a reload the old version goes on for a minute, in which further lanes can fall behind. */
+  #alertedBy(present: Position): Position {
+    const earlier = this.#earlierLanes;
+    const since = present.atMs > earlier.atMs ? present.behind : [];
+    return { atMs: this.#alerts.timeMs, behind: new Map([...since, ...earlier.behind]) };
   }
 
   /** Returns the summaries of the clusters' alerts, which follow each new evaluation of the group. */

@@ -201,11 +201,12 @@ export class SenderClock {
 
   /**
    * Returns the time up to which its alerts run without waiting any longer for single series. With a wait of 10 s that
-   * is 12:00:50 at 12:01:00. If its samples arrive 25 s late, which is 15 s more than usual, it is 12:00:35.
+   * is 12:00:50 at 12:01:00. The wait covers only a usual delay, so if its samples arrive 25 s late, it is 12:00:25.
    */
   deadlineMs(horizonMs: number, waitMs: number): number {
     if (this.#flow.state === 'behind') return this.#flow.completeMs - waitMs;
-    const lagMs = Math.max(0, this.heardAtMs - this.newestMs - USUAL_DELAY_MS);
+    const delayMs = this.heardAtMs - this.newestMs;
+    const lagMs = delayMs > USUAL_DELAY_MS ? delayMs : 0;
     return Math.min(horizonMs - waitMs - lagMs, this.newestMs + this.#timing.longestStepMs);
   }
 

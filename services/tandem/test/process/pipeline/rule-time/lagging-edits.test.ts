@@ -1,4 +1,4 @@
-// The cluster `edge` always sends 40 s late, so recording rules always wait longer than alerts.
+// The cluster `edge` sends late, so recording rules wait longer than alerts.
 import { expect, test } from '@jest/globals';
 
 import { Pager } from './pager.ts';
@@ -33,4 +33,27 @@ test.each<readonly [string, Groups, Groups]>([
     const times = Array.from({ length: 10 }, (_each, tick) => 105 + 15 * tick);
     expect(times.map((at) => total?.get(at))).toEqual(times.map((at) => 2 * (at - 14)));
   });
+});
+
+test.each([
+  ['has long been 70 s late', 30],
+  ['begins to lag just then', 240],
+])('renaming a group changes no page of a cluster that %s', async (_, from) => {
+  const rules = [{ alert: 'Flaps', expr: 'max by (cluster) (x) % 30 > 15' }];
+  const edge = pair('edge', 0, targets('x', 15, 0), (at) => batched(at + Math.min(70, Math.max(0, at - from) / 2)));
+  const requests = requestsOf([...pair('prod', 1, targets('x', 15, 0), batched), ...edge]);
+  const pagesWith = async (groups: Groups): Promise<Pager['pages']> => {
+    const pager = new Pager();
+    const stage = new Stage({ rules: {}, groups: fileOf({ own: rules }), interval: '15s', requests, pager });
+    await stage.run(async () => {
+      await stage.passTo(235, 5);
+      stage.writeRules(fileOf(groups), 'rules.yml');
+      stage.reload();
+      await stage.passTo(400, 5);
+    });
+    return pager.pages.filter(({ cluster, at }) => cluster === 'edge' && at > 235);
+  };
+  const expected = await pagesWith({ own: rules });
+  expect(expected.length).toBeGreaterThan(4);
+  expect(await pagesWith({ 'own-renamed': rules })).toEqual(expected);
 });
