@@ -20,6 +20,7 @@ import type { PartialRefusal, Plan, PlanSettings } from './plan/records.ts';
 import { type IncomingRequest, parseNamedPair, scanRequest } from './plan/request.ts';
 import { type Admission, RateLimiter } from './rate-limiter.ts';
 import { type Refusal, refuse } from './refusal.ts';
+import { ReplicaTurns } from './replica-turns.ts';
 import { type Destinations, OtherWriters } from './senders/other-writers.ts';
 import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
 import { originOf, SenderSamples } from './senders/sender-samples.ts';
@@ -99,6 +100,7 @@ export class Intake {
   readonly #counters: KnownCounters;
   readonly #others: OtherWriters;
   readonly #queue: FairQueue;
+  readonly #turns: ReplicaTurns;
   #settings: IngestSettings;
   /** Cached after the log first responds, because partition counts are fixed for the life of the process. */
   #planSettings: PlanSettings | undefined;
@@ -112,6 +114,7 @@ export class Intake {
     this.#counters = new KnownCounters(options.metrics);
     this.#others = new OtherWriters(options.destinations ?? (() => NOWHERE), options.now());
     this.#queue = new FairQueue(options.clock, options.settings.maxInflightBytes);
+    this.#turns = new ReplicaTurns(this.#steadyNow, Math.max(RESUMING_MS, 2000 * options.settings.retryAfterSeconds));
     this.#settings = options.settings;
   }
 
@@ -279,14 +282,19 @@ export class Intake {
 
   async #append(plan: Plan, protocol: Decoder['name']): Promise<Refusal | undefined> {
     const { log, metrics, heartbeats } = this.#options;
+    if (this.#turns.mustWait(plan.records)) {
+      return refuse(503, 'log-full', 'the log is short of room, and older samples of another replica go first');
+    }
     const stopTimer = metrics.appendDuration.startTimer();
     try {
       if (plan.records.length > 0) await log.append(plan.records);
     } catch (error) {
+      if (error instanceof LogError && error.reason === 'full') this.#turns.noteRefused(plan.records);
       return this.#appendFailed(error, plan.records);
     } finally {
       stopTimer();
     }
+    this.#turns.noteAppended(plan.records);
     if (plan.parts.length > 0) heartbeats.observe(plan.parts);
     this.#count(plan, protocol);
     return undefined;

@@ -345,3 +345,46 @@ describe('the number of tenants', () => {
     expect(await statuses('c', 'b', 'a')).toEqual([204, 429, 204]);
   });
 });
+
+describe('after a full log has refused a request of replica b', () => {
+  const REFUSED = { cluster: 'c1', replica: 'b', timestampMs: T0 - 60_000 };
+  const NEWER = { cluster: 'c1', replica: 'a', timestampMs: T0 };
+
+  async function refused(reason: LogError['reason'] = 'full'): Promise<Setup> {
+    const door = setup();
+    await door.write(body(PAIR));
+    door.log.failure = new LogError(reason, 'no');
+    for (const spec of [REFUSED, NEWER]) await door.write(body([spec]));
+    door.log.failure = undefined;
+    return door;
+  }
+
+  it.each([
+    ['its peer’s newer samples wait', NEWER, 14_999, 503],
+    ['they go on if b has stopped retrying', NEWER, 15_000, 204],
+    ['samples of the same time do not wait', { ...REFUSED, replica: 'a' }, 0, 204],
+    ['its own other queues do not wait', { ...NEWER, replica: 'b' }, 0, 204],
+    ['another cluster does not wait', { ...NEWER, cluster: 'c2' }, 0, 204],
+  ])('%s', async (_, spec, pauseMs, status) => {
+    const { write, pass } = await refused();
+    pass(pauseMs);
+    expect((await write(body([spec]))).status).toBe(status);
+  });
+
+  it('the room goes to b however often its peer asks, and then to the peer', async () => {
+    const { write } = await refused();
+    const statuses: number[] = [];
+    for (const spec of [NEWER, NEWER, REFUSED, NEWER]) statuses.push((await write(body([spec]))).status);
+    expect(statuses).toEqual([503, 503, 204, 204]);
+  });
+
+  it('another tenant does not wait', async () => {
+    const { write } = await refused();
+    expect((await write(body([NEWER]), { 'x-scope-orgid': 'other' })).status).toBe(204);
+  });
+
+  it('nobody would wait if the log had only been away', async () => {
+    const { write } = await refused('unavailable');
+    expect((await write(body([NEWER]))).status).toBe(204);
+  });
+});

@@ -67,6 +67,15 @@ const COUNTERS: readonly Counter[] = [
     isUnsure: true,
   },
   {
+    metric: 'tandem_ingest_refused_requests_total',
+    when: (series) => reasonOf(series) === 'log-full',
+    unit: ['request'],
+    what: (count) => `Ingest answered ${count} with 503 because the log was full`,
+    remedy:
+      'Senders retry, but Prometheus drops its queue if it reshards or stops meanwhile, and logs "Failed to flush all samples". "tandem compare" shows whether the store lacks samples.',
+    isUnsure: true,
+  },
+  {
     metric: 'tandem_ingest_dropped_samples_total',
     when: (series, { ledger }) => !ledger.has(reasonOf(series)),
     unit: ['sample'],

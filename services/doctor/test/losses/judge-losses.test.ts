@@ -34,7 +34,7 @@ function problemsWith(change: Change): readonly string[] {
 
 test.each<[string, Change]>([
   ['the standby’s copies', counted('dedup_dropped_samples', { reason: 'standby' })],
-  ['writes that senders retry', counted('ingest_refused_requests', { reason: 'log-full' })],
+  ['writes that senders retry', counted('ingest_refused_requests', { reason: 'log-unavailable' })],
   ['redirected writes', counted('http_requests_not_admitted', { route: '/api/v1/write', status: '307' })],
   ['samples that relabeling drops', counted('forward_dropped_samples', { reason: 'relabeled' })],
   ['rejects that were sent again', counted('forward_dropped_samples', { reason: 'refused' })],
@@ -66,13 +66,16 @@ test.each<[string, Change]>([
   expect(judgeLosses({ ...HEALTHY, ...change }).limits).toEqual([expect.stringContaining(words)]);
 });
 
-test('a 429 is only a possible loss, because some senders retry it', () => {
-  const { answer, findings } = judgeLosses({
-    ...HEALTHY,
-    ...counted('ingest_refused_requests', { reason: 'rate-limited' }),
-  });
-  expect([answer, findings.length]).toEqual(['Samples may have been lost in the last 24 hours.', 1]);
-});
+test.each(['rate-limited', 'log-full'])(
+  'a refusal as %s is a possible loss, because a sender may give up',
+  (reason) => {
+    const { answer, findings } = judgeLosses({
+      ...HEALTHY,
+      ...counted('ingest_refused_requests', { reason }),
+    });
+    expect([answer, findings.length]).toEqual(['Samples may have been lost in the last 24 hours.', 1]);
+  },
+);
 
 test('a loss in the ledger is told once, however often it is read and counted, and for a day', async () => {
   const log = await emptyLog();
