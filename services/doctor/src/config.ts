@@ -13,7 +13,7 @@ interface OwnKeys {
     readonly senders_listen_address?: Address | undefined;
     readonly config_file?: string | undefined;
   };
-  readonly storage: { readonly path: string };
+  readonly storage: { readonly path: string; readonly max_size?: number | undefined };
   readonly stream: {
     readonly driver: 'embedded' | 'kafka';
     readonly partitions: number;

@@ -50,7 +50,7 @@ export const CHECKS: Readonly<Record<string, (seen: Seen) => Promise<Outcome>>> 
   },
   clocks: async ({ facts, pairs, offsetMs }) =>
     judgeClocks(await facts, offsetMs, (await pairs.catch(() => undefined))?.pairs ?? []),
-  senders: async ({ pairs }) => judgeSenders(await pairs),
+  senders: async ({ pairs, facts }) => judgeSenders(await pairs, (await facts.catch(() => undefined))?.instances ?? []),
   audit: async ({ context, pairs }) => judgeAudit(context.config(), await pairs),
   samples: async ({ facts }) => judgeSamples(await facts),
   losses: checkLosses,

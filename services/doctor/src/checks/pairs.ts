@@ -1,18 +1,21 @@
 // The checks of the pairs. `services/pairs` makes their findings.
+import type { Instance } from '@tandem/admin/status/instances';
 import type { Finding } from '@tandem/api/common';
 import { auditScope, plural } from '@tandem/api/format';
 import type { Pair, PairAudit } from '@tandem/api/pairs';
 import { MAX_LISTED, pairFindings, type PairsSnapshot } from '@tandem/pairs';
 
 import type { DoctorConfig } from '../config.ts';
+import { seriesOf } from '../findings/facts.ts';
 import type { Outcome } from './check.ts';
 
-export function judgeSenders({
-  pairs,
-  counts,
-  agents,
-  strays,
-}: Pick<PairsSnapshot, 'pairs' | 'counts' | 'agents' | 'strays'>): Outcome {
+export function judgeSenders(
+  { pairs, counts, agents, strays }: Pick<PairsSnapshot, 'pairs' | 'counts' | 'agents' | 'strays'>,
+  instances: readonly Instance[],
+): Outcome {
+  if (seriesOf(instances, 'tandem_log_disk_full').some(({ value }) => value > 0)) {
+    return { skipped: 'the log is full and refuses their samples: see "space"' };
+  }
   if (counts.clusters + agents + strays.length === 0) return { skipped: 'no sender with both labels has been seen' };
   const ofPairs = `${plural(counts.clusters, 'cluster')} with ${plural(counts.replicas, 'replica')}`;
   const ofAgents = plural(agents, 'single agent');

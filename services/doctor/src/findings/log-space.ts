@@ -43,11 +43,17 @@ export function spaceFacts(
           ['Growth', `${formatBytes(Math.max(0, ...rates) * 3600)} an hour`],
         ];
   return [
-    ['Size', `${formatBytes(usage.bytes)}, full at ${formatBytes(usage.limitBytes)}`],
+    ['Size', `${formatBytes(usage.bytes)}, full at ${describeLimit(usage)}`],
     ...running,
     ['Replay reaches back to', fromMs === undefined ? 'the first sample' : formatTimeAndAge(fromMs, nowMs)],
     ['Bridges an outage of', describeOutage(outageSeconds, stream)],
   ];
+}
+
+function describeLimit({ limitBytes, maxBytes }: LogUsage): string {
+  if (maxBytes === undefined) return formatBytes(limitBytes);
+  const working = `${formatBytes(maxBytes - limitBytes)} of working space`;
+  return `${formatBytes(limitBytes)} (storage.max_size of ${formatBytes(maxBytes)}, less ${working})`;
 }
 
 function describeOutage(seconds: number, stream: DoctorConfig['stream']): string {
@@ -60,14 +66,18 @@ function describeOutage(seconds: number, stream: DoctorConfig['stream']): string
 }
 
 /** The figures are in the remedies, because a problem can become the verdict, which must not keep changing. */
-export function spaceFindings({ stream }: DoctorConfig, instances: readonly Instance[]): readonly Finding[] {
+export function spaceFindings({ stream, storage }: DoctorConfig, instances: readonly Instance[]): readonly Finding[] {
   const paths = seriesOf(instances, 'tandem_log_disk_full').filter(({ value }) => value > 0);
   if (paths.length > 0) {
     const path = listed(paths.map(({ labels }) => labels['path'] ?? ''));
     const consumers = figuresOf(instances, 'tandem_log_waits_for')[0]?.labels['consumers'];
+    const [full, makeRoom] =
+      storage.max_size === undefined
+        ? [`The disk of ${path}`, 'Free space on it, or enlarge it.']
+        : [`The log in ${path}`, 'Raise storage.max_size, and check that the disk has that much room.'];
     const [problem, remedy] =
       consumers === undefined
-        ? [`The disk of ${path} is full, so samples wait at their senders.`, `Free space on it, or ${ENLARGE}.`]
+        ? [`${full} is full, so samples wait at their senders.`, makeRoom]
         : [
             `The log in ${path} is full and waits for ${consumers}, so samples wait at their senders.`,
             `Bring that back or remove it from the configuration, or ${ENLARGE}.`,

@@ -88,7 +88,7 @@ const ROWS: readonly Row[] = [
     health: 'failing',
     problem: (list) => `Ingest cannot append to the log (${list('reason')}).`,
     remedy:
-      'Check the free space on the disk. Prometheus retries for about two hours. This also appears when "tandem topics grow" or "renew" pauses ingestion.',
+      'Check that the log has room, on its disk and within storage.max_size. Prometheus retries for about two hours. This also appears when "tandem topics grow" or "renew" pauses ingestion.',
     link: '#/system',
   },
   {

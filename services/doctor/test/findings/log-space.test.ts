@@ -34,3 +34,17 @@ test.each([
   });
   expect(spaceFindings(configFromText(''), [instance]).map(({ problem }) => problem)).toEqual(problems);
 });
+
+test('the size says why the log is full below storage.max_size', () => {
+  const sizes = { bytes: 2 ** 20, limitBytes: 2 ** 23, maxBytes: 2 ** 24 };
+  const usage = { ...sizes, isFull: false, freedEarlyBytes: 0, freedNeededBytes: 0, topics: [] };
+  expect(Object.fromEntries(spaceFacts(configFromText(''), usage, [], NOW_MS))['Size']).toBe(
+    '1 MiB, full at 8 MiB (storage.max_size of 16 MiB, less 8 MiB of working space)',
+  );
+});
+
+test('a full log with storage.max_size is not called a full disk', () => {
+  const config = { ...configFromText(''), storage: { path: '/data', max_size: 2 ** 24 } };
+  const instance = instanceOf({ tandem_log_disk_full: [{ labels: { path: '/data' }, value: 1 }] });
+  expect(spaceFindings(config, [instance])[0]?.problem).toMatch(/^The log in \/data is full/u);
+});

@@ -83,6 +83,12 @@ export class Space {
     return !this.#hasInodes || this.freeBytes + this.#reserveBytes < EXHAUSTED_BYTES;
   }
 
+  /** The configured size, unless the disk has less room than that. */
+  get maxBytes(): number | undefined {
+    const { maxBytes } = this.#options;
+    return maxBytes < this.bytes + this.freeBytes && !this.isDiskExhausted ? maxBytes : undefined;
+  }
+
   /** The size of the folder. */
   get bytes(): number {
     return this.#parts.journal.contents.bytes + this.#reserveBytes;

@@ -25,6 +25,8 @@ export interface LogUsage {
   readonly limitBytes: number;
   /** What that limit would be if the file system held no other files. */
   readonly soleLimitBytes?: number;
+  /** The configured size, if that sets the limit and the disk does not. */
+  readonly maxBytes?: number | undefined;
   /** Above this size space is short, and records are freed for it. */
   readonly shortAboveBytes?: number;
   readonly isFull: boolean;

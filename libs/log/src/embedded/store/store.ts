@@ -178,12 +178,13 @@ export class Store {
     const { freedEarlyBytes, freedNeededBytes } = this.#housekeeper;
     const topics = topicUsage(this.journal.contents, this.#options.needs, this.#appended);
     const { appends: limitBytes, freeAbove: shortAboveBytes } = space.limits;
-    const { bytes, isFull, isDiskExhausted, soleLimitBytes } = space;
+    const { bytes, isFull, isDiskExhausted, soleLimitBytes, maxBytes } = space;
     return {
       bytes,
       limitBytes,
       shortAboveBytes,
       soleLimitBytes,
+      maxBytes,
       isFull,
       isDiskExhausted,
       freedEarlyBytes,

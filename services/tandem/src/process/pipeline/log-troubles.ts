@@ -10,6 +10,7 @@ const FILLING = { from: 1 / 2, until: 1 / 4 };
 const STILL_FULL_MS = 60_000;
 /** When a store returns, the senders' own backlogs arrive at once. Dedup and rollup get this long to take them. */
 const CATCH_UP_MS = 60_000;
+const REFUSING = 'Senders get 503, so no store gets new samples and no rule sees them.';
 const REMEDY = 'Bring it back or remove it from the configuration, or enlarge the volume or storage.max_size.';
 
 /** Decides when the embedded log pages. Forward's process knows the consumers best, and ingest's is the one that refuses. */
@@ -29,11 +30,13 @@ export class LogTroubles {
   /** @param nowMs by a clock that never goes back */
   at(nowMs: number, usage: LogUsage): readonly Trouble[] {
     const prefix = this.#config.stream.kafka.topic_prefix;
-    this.#isFilling = backlogShare(usage, prefix) >= (this.#isFilling ? FILLING.until : FILLING.from);
+    // On a slow disk the log can be full before it has freed what was delivered, and so with a smaller backlog.
+    this.#isFilling = backlogShare(usage, prefix) >= (this.#isFilling || usage.isFull ? FILLING.until : FILLING.from);
     const consumers = this.#isFilling && usage.isDiskExhausted !== true ? laggingConsumers(usage, prefix) : [];
-    if (usage.isFull) this.#full = { atMs: nowMs, troubles: this.#ofFullLog(consumers) };
-    else if (nowMs - (this.#full?.atMs ?? nowMs) >= STILL_FULL_MS) this.#full = undefined;
     const blamed = this.#blame(consumers, nowMs);
+    if (usage.isFull)
+      this.#full = { atMs: nowMs, troubles: this.#ofFullLog(this.#full === undefined ? consumers : blamed, usage) };
+    else if (nowMs - (this.#full?.atMs ?? nowMs) >= STILL_FULL_MS) this.#full = undefined;
     return [
       ...(this.#services.includes('forward') ? blamed.map((consumer) => this.#ofBacklog(consumer)) : []),
       ...(this.#services.includes('ingest') ? (this.#full?.troubles ?? []) : []),
@@ -61,16 +64,29 @@ export class LogTroubles {
     };
   }
 
-  #ofFullLog(consumers: readonly string[]): readonly Trouble[] {
+  #ofFullLog(consumers: readonly string[], usage: LogUsage): readonly Trouble[] {
     const labels = { alertname: 'TandemLogFull', severity: 'critical' };
-    const outcome = 'Senders get 503, so no store gets new samples and no rule sees them.';
-    if (consumers.length === 0) {
-      const summary = `The disk of Tandem’s log in ${this.#config.storage.path} is full.`;
-      return [{ labels, annotations: { summary, description: `${outcome} Free space on it, or enlarge it.` } }];
+    if (consumers.length > 0) {
+      return consumers.map((consumer) => ({
+        labels: { ...labels, consumer },
+        annotations: {
+          summary: `Tandem’s log is full and waits for ${consumer}.`,
+          description: `${REFUSING} ${REMEDY}`,
+        },
+      }));
     }
-    return consumers.map((consumer) => ({
-      labels: { ...labels, consumer },
-      annotations: { summary: `Tandem’s log is full and waits for ${consumer}.`, description: `${outcome} ${REMEDY}` },
-    }));
+    // A log stays full for a while after its store has caught up. Other labels would page again for the same trouble.
+    const earlier = usage.isDiskExhausted === true ? undefined : this.#full?.troubles;
+    return (earlier ?? [{ labels }]).map((trouble) => ({ ...trouble, annotations: this.#describeLimit(usage) }));
+  }
+
+  #describeLimit({ maxBytes }: LogUsage): Trouble['annotations'] {
+    const log = `Tandem’s log in ${this.#config.storage.path}`;
+    return maxBytes === undefined
+      ? { summary: `The disk of ${log} is full.`, description: `${REFUSING} Free space on it, or enlarge it.` }
+      : {
+          summary: `${log} has used up the room that storage.max_size gives it.`,
+          description: `${REFUSING} Raise storage.max_size.`,
+        };
   }
 }

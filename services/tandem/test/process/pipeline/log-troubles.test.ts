@@ -17,6 +17,23 @@ test.each<[string, readonly Look[], readonly string[]]>([
   ['that goes on down to a quarter', [[500], [250]], [FILLING]],
   ['it ends below that', [[500], [249]], []],
   ['a full log pages again', [[1000, true]], [FILLING, FULL]],
+  ['one that is full before it has freed what was delivered names the store too', [[250, true]], [FILLING, FULL]],
+  [
+    'no new page follows while it frees the backlog that the store has taken',
+    [
+      [1000, true],
+      [10, true],
+    ],
+    [FULL],
+  ],
+  [
+    'nor for the rush after that',
+    [
+      [1000, true],
+      [600, true, 'dedup'],
+    ],
+    [FULL],
+  ],
   ['a moment of room does not end that', [[1000, true], [950]], [FILLING, FULL]],
   ['a minute does', [[1000, true], [950], [900]], [FILLING]],
   ['dedup is not blamed for the rush after a store has returned', [[900], OF_DEDUP, OF_DEDUP], []],
@@ -39,4 +56,13 @@ test.each<[string, readonly Look[], readonly string[]]>([
     });
   });
   expect(seen.at(-1)?.map(({ labels }) => Object.values(labels).join(' '))).toEqual(expected);
+});
+
+test.each([
+  [{}, 'The disk of Tandem’s log in data is full.'],
+  [{ maxBytes: 2000 }, 'Tandem’s log in data has used up the room that storage.max_size gives it.'],
+])('a full log with no backlog and the limit %j says "%s"', (limit, summary) => {
+  const usage = { bytes: 1000, limitBytes: 1000, isFull: true, freedEarlyBytes: 0, freedNeededBytes: 0, topics: [] };
+  const troubles = new LogTroubles(configFromText(''), ['ingest']).at(0, { ...usage, ...limit });
+  expect(troubles).toMatchObject([{ annotations: { summary } }]);
 });
