@@ -13,11 +13,15 @@ export interface Activity {
   readonly isAgent?: true;
 }
 
+/** Only the clusters that have just gone can have an alert left to resolve. */
+const MAX_GONE = 200;
+
 const latin1 = new TextDecoder('latin1');
 
 /** Follows the records of `clusters`. */
 export class ClusterActivity {
   readonly #byKey = new Map<string, Activity>();
+  readonly #gone: Activity[] = [];
   #byId: ReadonlyMap<string, Activity> | undefined;
 
   add(record: LogRecord, partition: number): void {
@@ -29,7 +33,7 @@ export class ClusterActivity {
     const ownMs = readHeader(record.headers, 'ownHeardAtMs');
     // Epoch 0 marks a forgotten cluster. One that has only guests has no sender that could be missed.
     if (decoded?.ok !== true || decoded.value.epoch === 0 || ownMs === 0) {
-      this.#byKey.delete(key);
+      this.#forget(key, record.timestampMs);
       return;
     }
     const { tenant, cluster, heardAtMs, receivedAtMs, replicas } = decoded.value;
@@ -37,6 +41,19 @@ export class ClusterActivity {
       ownMs ?? Math.max(heardAtMs ?? receivedAtMs ?? 0, ...replicas.map(({ lastRecordMs }) => lastRecordMs));
     const unheardMs = readHeader(record.headers, 'unheardMs');
     this.#byKey.set(key, { tenant, cluster, heardAtMs: lastMs === 0 ? record.timestampMs : lastMs, unheardMs });
+  }
+
+  /** The silent clusters that are no longer expected, by their id. Each counts as last heard when dedup said so. */
+  get gone(): ReadonlyMap<string, Activity> {
+    const all = this.#gone.map((each) => [clusterIdOf(each.tenant, each.cluster), each] as const);
+    return new Map(all.filter(([id]) => !this.byId.has(id)));
+  }
+
+  #forget(key: string, atMs: number): void {
+    const last = this.#byKey.get(key);
+    this.#byKey.delete(key);
+    if (last?.unheardMs === undefined) return;
+    if (this.#gone.push({ ...last, heardAtMs: atMs, unheardMs: undefined }) > MAX_GONE) this.#gone.shift();
   }
 
   #addAgent(key: string, record: LogRecord): void {

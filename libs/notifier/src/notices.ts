@@ -55,7 +55,7 @@ const MAX_SILENT_HASHES = 200;
 
 interface View {
   readonly board: Pick<AlertBoard, 'groups' | 'isStopped'>;
-  readonly clusters: Pick<ClusterActivity, 'byId'>;
+  readonly clusters: Pick<ClusterActivity, 'byId' | 'gone'>;
   readonly settings: NotifierSettings;
   /** Rules do not see the present then, and a silence is not the cluster's fault. */
   readonly isLogFull?: boolean;
@@ -129,6 +129,9 @@ export class Notices {
       }
     }
     for (const [id, activity] of view.clusters.byId) notices.push(...this.#ofCluster(id, activity, view, nowMs));
+    // The sender before may have stopped just as a silent cluster was retired, without resolving its alert.
+    const gone = nowMs - this.#startedAtMs < DELIVERY_MS ? view.clusters.gone : [];
+    for (const [id, activity] of gone) notices.push(...this.#ofCluster(id, activity, view, nowMs));
     return notices;
   }
 

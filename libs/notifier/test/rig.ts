@@ -176,6 +176,7 @@ export class Rig {
       return { tenant: 'default', cluster, heardAtMs, unheardMs };
     });
     const clusters = {
+      gone: new Map<string, Activity>(),
       byId: new Map(all.map((activity) => [activity.cluster, activity])),
     };
     board.tick(nowMs);

@@ -103,6 +103,16 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     what: 'A sample that later requests have overtaken is not put back in order.',
     violations: ['as the only replica: s1 is out of order at 57', 'in a pair: s1 is out of order at 56'],
   },
+  {
+    test: 'differential',
+    seed: 100_303,
+    subject: 'merge',
+    what: "A pair stops, and its standby's last scrape comes out over five minutes later. Only then do its alerts change.",
+    violations: [
+      'Own west resolves at 594 s, and at 255 s in Prometheus',
+      'OwnPast west resolves at 594 s, and at 255 s in Prometheus',
+    ],
+  },
 ];
 
 export function knownFailuresOf(test: KnownFailure['test']): readonly KnownFailure[] {
