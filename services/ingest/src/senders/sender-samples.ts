@@ -15,13 +15,26 @@ export interface Origin extends Pick<IncomingRequest, 'tenant' | 'labels' | 'nam
 }
 
 export function originOf(
-  { remoteAddress: address, headers }: Pick<HttpRequest, 'remoteAddress' | 'headers'>,
+  { remoteAddress, headers }: Pick<HttpRequest, 'remoteAddress' | 'headers'>,
   tenant: string,
   labels: Origin['labels'],
   named: Origin['named'],
 ): Origin {
+  const address = clientIn(headers['x-forwarded-for']) ?? remoteAddress;
   const isRelay = headers['user-agent']?.startsWith('tandem/') === true;
   return { tenant, labels, named, address, isRelay, isRetry: headers['retry-attempt'] !== undefined };
+}
+
+const FIRST_HOP =
+  /^(?:\[(?<bracketed>[\da-f:.]{2,45})\]|(?<v4>(?:\d{1,3}\.){3}\d{1,3})|(?<v6>[\da-f:.]{2,45})(?=[ ,]|$))/iu;
+
+/**
+ * Returns the client's address that a proxy has passed on, without the port that some add. It only tells senders apart
+ * for advice, so it need not be trusted.
+ */
+function clientIn(forwardedFor: string | readonly string[] | undefined): string | undefined {
+  const hop = typeof forwardedFor === 'string' ? FIRST_HOP.exec(forwardedFor)?.groups : undefined;
+  return hop?.['bracketed'] ?? hop?.['v4'] ?? hop?.['v6'];
 }
 
 type Names = Omit<Identity, 'kind'>;

@@ -4,8 +4,9 @@ import { groupBy } from '@tandem/admin/group-by';
 import { areConcurrent, type Copy, isPaired } from './copies.ts';
 
 /**
- * Finds senders that have one cluster and replica name, but each its own address and its own label `cluster`. Behind one
- * address they look like a single sender whose scrape targets have that label. It returns a series of each of two.
+ * Finds senders that have one cluster and replica name, but each its own address and its own label `cluster`. Behind a
+ * proxy that hides their addresses, they look like a single sender whose scrape targets have that label. It returns a
+ * series of each of two.
  *
  * @param copies those of one tenant
  */

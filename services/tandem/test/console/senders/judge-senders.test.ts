@@ -117,6 +117,18 @@ describe('with the Operator’s labels', () => {
     expect(said).toMatch(/^failing: .*monitoring\/k8s.*cluster \(eu, us\).*prometheusExternalLabelName/su);
   });
 
+  test.each([
+    ['an ingress', (net: number) => `198.51.100.${net}`],
+    ['two proxies', (net: number) => `198.51.100.${net}, 10.0.0.9`],
+    ['a gateway that adds the port', (net: number) => `198.51.100.${net}:40123`],
+    ['an ingress with IPv6', (net: number) => `2001:db8::${net}`],
+  ])('they are found behind %s', async (_name, addressOf) => {
+    const servers = ['eu', 'us'].flatMap((cluster, net) =>
+      stack(cluster).map((one) => ({ ...one, address: 'ingress', headers: { 'x-forwarded-for': addressOf(net) } })),
+    );
+    expect(await firstSaid(new Site(servers, undefined, config), 57)).toMatch(/^failing: .*cluster \(eu, us\)/su);
+  });
+
   const databases = nodes('db', 20).map((instance, at) => ({ instance, cluster: `db-${at % 2}` }));
   test.each<[string, readonly Server[]]>([
     ['two names', [...stack('eu'), ...stack('us', 'other')]],
