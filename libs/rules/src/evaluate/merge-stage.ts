@@ -67,6 +67,8 @@ interface EvaluationContext {
   readonly history?: TenantHistory | undefined;
   /** It is set in a provisional pass, and takes the results of the recording rules in place of the history. */
   readonly provisional?: Pick<TenantHistory, 'add'> | undefined;
+  /** Whether only alerts read what this pass adds to the history. All its rules then see late clusters as alerts do. */
+  readonly isForAlerts?: boolean;
   /** Tells whose series a leaf reads from the history, if clusters are missing. */
   readonly originsInHistory?: ((leaf: Leaf) => Origins) | undefined;
   /** Returns the previous output of the rule at an index, if known. */
@@ -212,7 +214,13 @@ function inputsOfRules(
   const all: Partials = { ofStream: (leaf) => read(leaf, 'on-time', 'missing', 'late'), ofHistory };
   const inputs = inputsOf(all, timeMs, isPrimary);
   const newest: Partials = { ofStream: (leaf) => read(leaf, 'on-time', 'missing', 'late-newest'), ofHistory };
-  const ofAlerts = hasViews(planned, partials) ? inputsOf(newest, timeMs, isPrimary) : inputs;
+  const isUneven = hasViews(planned, partials);
+  const ofAlerts = isUneven ? inputsOf(newest, timeMs, isPrimary) : inputs;
+  // A source of 0.5.0 sends the newest samples only for the leaves of alerting rules.
+  const newestIfSent = (leaf: Leaf): readonly GroupPartial[] =>
+    (read(leaf, 'late-newest').length > 0 ? newest : all).ofStream(leaf);
+  const isNewest = isUneven && context.isForAlerts === true;
+  const ofOthers = isNewest ? inputsOf({ ofStream: newestIfSent, ofHistory }, timeMs, isPrimary) : inputs;
   const originsOf = ({ leaves = [], historyLeaves = [] }: PlannedRule): Origins => {
     const recorded = historyLeaves.flatMap((leaf) => context.originsInHistory?.(leaf) ?? []);
     return {
@@ -229,7 +237,7 @@ function inputsOfRules(
     };
   };
   const inputsFor = (rule: PlannedRule): Inputs =>
-    isAlerting(rule.rule) ? { ...ofAlerts, origins: () => originsOf(rule) } : inputs;
+    isAlerting(rule.rule) ? { ...ofAlerts, origins: () => originsOf(rule) } : ofOthers;
   const failuresOf = (rule: PlannedRule): readonly RuleFailure[] => {
     const limited = group.maxSeries === undefined ? [] : (rule.leaves ?? []);
     const overLimit = limited.flatMap((leaf) => overLimitProblem(leaf, all.ofStream(leaf)) ?? []);

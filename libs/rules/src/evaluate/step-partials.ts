@@ -8,6 +8,7 @@ import { sourceLeavesOf } from '../plan/duplicates.ts';
 import {
   dueRules,
   hasLanePerCluster,
+  hasRecordingRules,
   isEvaluation,
   type PlannedGroup,
   type PlannedRule,
@@ -89,10 +90,13 @@ function viewsOf(
   add('on-time', leaves, (cluster) => (lastSeen.has(cluster) ? undefined : timeMs));
   if (lastSeen.size > 0) {
     const ofAlerts = dueOf(group.rules.filter(({ rule }) => isAlerting(rule)));
+    const isForAlerts = passIn(tenant, includes) === 'provisional' || !hasRecordingRules(group);
+    const isRead = ({ rule, isInHistory }: PlannedRule): boolean => isAlerting(rule) || isInHistory === true;
+    const atNewest = isForAlerts ? dueOf(dueRules(group, timeMs).filter(isRead)) : ofAlerts;
     add('missing', leaves, (cluster) => (isMissing(cluster) ? timeMs : undefined));
     add('missing-before', ofAlerts, (cluster) => (isMissing(cluster) ? lastSeen.get(cluster)?.ms : undefined));
     add('late', leaves, (cluster) => (isLate(cluster) ? timeMs : undefined));
-    add('late-newest', ofAlerts, (cluster) => (isLate(cluster) ? lastSeen.get(cluster)?.ms : undefined));
+    add('late-newest', atNewest, (cluster) => (isLate(cluster) ? lastSeen.get(cluster)?.ms : undefined));
   }
   // A series whose first sample is at 12:00:04 is already selected at 12:00:00. A partial would then start the tenant's
   // rules before it has any sample, and `absent` would fire.

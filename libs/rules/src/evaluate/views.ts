@@ -15,7 +15,7 @@ const VIEWS = [
   'missing',
   /** What has arrived of the clusters whose samples always come late. */
   'late',
-  /** The same clusters at their newest samples, which is how alerts see them. */
+  /** The same clusters at their newest samples, which is how alerts see them, also through the history. */
   'late-newest',
   /** One partial without labels, if a leaf has no result although it selects series that are not missing. */
   'selected',

@@ -123,7 +123,8 @@ export class GroupMerger {
     this.#memory.passTime(timeMs);
     const tenant = tenantOf(lane);
     const isProvisional = pass === 'provisional';
-    const history = recorded?.of(lane, isProvisional || !hasRecordingRules(planned));
+    const isForAlerts = isProvisional || !hasRecordingRules(planned);
+    const history = recorded?.of(lane, isForAlerts);
     const provisional = isProvisional ? new ProvisionalResults(tenant, { timeMs, isRepeated }, recorded) : undefined;
     const originsInHistory =
       recorded && ((leaf: Leaf): Origins => recorded.originsOf(tenant, leaf, timeMs, run.missing));
@@ -140,6 +141,7 @@ export class GroupMerger {
     const context = { tenant, timeMs, isPrimary, isInactive, history, provisional, originsInHistory, lastOf };
     const tick = evaluateRules(planned, partials ?? new Map(), {
       ...context,
+      isForAlerts,
       lackOf: run.lackOf,
       failuresOf: (rule) => this.#memory.failuresOf(rule, lane, timeMs),
       fills: isProvisional ? undefined : fills,

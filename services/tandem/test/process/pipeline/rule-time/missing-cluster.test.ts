@@ -85,6 +85,65 @@ test('the alerts about a cluster that sends ever later begin and end', async () 
   expect(rows.map(([what]) => story(what))).toEqual(rows.map(([, , told]) => told));
 }, 120_000);
 
+test.each<readonly [string, (at: number) => number]>([
+  ['twice', (at) => at + Math.max(0, at - 100)],
+  ['four times', (at) => Math.max(at, Math.min(400, at + 3 * (at - 100)))],
+])(
+  'a link that takes %s as long resolves no alert on recorded series or a subquery',
+  async (_, link) => {
+    const rate = 'sum by (cluster) (rate(of_edge[1m]))';
+    const recorded = 'avg_over_time(cluster_rate[1m]) > 0.5';
+    const steps = `min_over_time(${rate}[1m:15s])`;
+    const oldest = 'min_over_time(max by (cluster) (of_edge)[1m:15s])';
+    const groups = [
+      { name: 'before', rules: [{ alert: 'InEarlierGroup', expr: recorded }] },
+      {
+        name: 'mixed',
+        rules: [
+          { record: 'cluster_rate', expr: rate },
+          { alert: 'InSameGroup', expr: recorded },
+        ],
+      },
+      { name: 'after', rules: [{ alert: 'InLaterGroup', expr: recorded }] },
+      { name: 'steps', rules: [{ alert: 'OnSubquery', expr: `${steps} > 0.5` }] },
+      { name: 'values', rules: [{ alert: 'OnValues', expr: `${oldest} > 0` }] },
+      {
+        name: 'same steps',
+        rules: [
+          { record: 'from_steps', expr: steps },
+          { record: 'oldest_step', expr: oldest },
+        ],
+      },
+      { name: 'other steps', rules: [{ alert: 'OnOwnSubquery', expr: `min_over_time(${rate}[1m:30s]) > 0.5` }] },
+    ].map((group) => ({ ...group, interval: INTERVAL }));
+    const edge = pair('edge', 0, targets('of_edge', 10, 0), (at) => batched(link(at)));
+    const requests = requestsOf([...edge, ...pair('prod', 0, targets('x', 10, 0), batched)]);
+    const pager = new Pager();
+    const stage = new Stage({ rules: {}, groups, interval: INTERVAL, requests, pager });
+    await stage.run(async () => {
+      await stage.passTo(END, 5);
+      const results = await stage.read('rollups');
+      const pointsOf = (name: string): readonly (readonly [at: number, value: number])[] =>
+        [...(results.get(`${name} edge`) ?? [])].filter(([at]) => at >= 120);
+      expect(pointsOf('from_steps').length).toBeGreaterThan(5);
+      for (const [, value] of pointsOf('cluster_rate')) expect(value).toBeCloseTo(1);
+      for (const [, value] of pointsOf('from_steps')) expect(value).toBeCloseTo(1);
+      // Each sample's value is its time, so a step that was taken from older samples would show.
+      for (const [at, value] of pointsOf('oldest_step')) expect(value).toBeGreaterThan(at - 45 - 10);
+    });
+    const told = pager.pages.filter(({ name }) => !name.startsWith('Tandem'));
+    expect(told.map(({ name, isFiring }) => `${name} ${isFiring ? 'firing' : 'resolved'}`).toSorted()).toEqual([
+      'InEarlierGroup firing',
+      'InLaterGroup firing',
+      'InSameGroup firing',
+      'OnOwnSubquery firing',
+      'OnSubquery firing',
+      'OnValues firing',
+    ]);
+  },
+  120_000,
+);
+
 test("while a tenant's only cluster is dead, the alerts that read its recorded series stay as they were", async () => {
   const rows: readonly Row[] = [
     ['fires', 'max_over_time(rates[1m]) > 0', 'firing'],
