@@ -13,6 +13,8 @@ export interface KnownGroup {
 export interface Need {
   readonly groups: readonly string[];
   readonly keepMs: number;
+  /** Whether a partition's last record is a checkpoint, which stays however short space is. */
+  readonly keepsLast?: boolean;
   /** Those of the groups that lose their oldest records before the log refuses new ones. */
   readonly yielding?: readonly string[];
   /** What to call a group in messages, where that is not its name. */
@@ -46,6 +48,7 @@ export interface Delivery {
   /** The same for the consumers that do not yield. */
   readonly heldFrom: number | undefined;
   readonly keepMs: number;
+  readonly keepsLast?: boolean | undefined;
   /** The groups that have not reached the end, with their offsets and what messages call them. */
   readonly behind: readonly { readonly group: string; readonly shownAs: string; readonly position: number }[];
   /** The groups that once read the partition and no longer hold its records, with their committed offsets. */
@@ -83,7 +86,8 @@ export function deliveries(contents: Contents, needs: Needs | undefined): Delive
         const position = rows.get('claims', claimKey({ ...source, group }))?.position;
         return position === undefined || groups.includes(group) ? [] : [{ group, position }];
       });
-      return { topic, partition, start, delivered, heldFrom, keepMs: need?.keepMs ?? 0, behind, retired };
+      const { keepMs = 0, keepsLast } = need ?? {};
+      return { topic, partition, start, delivered, heldFrom, keepMs, keepsLast, behind, retired };
     });
   });
 }

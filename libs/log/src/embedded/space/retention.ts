@@ -132,11 +132,12 @@ export function earlyStarts(
     for (const { extents } of segments) {
       if (freedBytes >= goal) break;
       for (const candidate of candidates) {
-        const { partition, start, delivered } = candidate;
+        const { partition, start, delivered, keepsLast } = candidate;
         const extent = extents.get(partition.key);
         if (extent === undefined) continue;
         const from = starts.get(partition.key) ?? start;
-        const to = Math.min(extent.to, limitOf(candidate, extent.lastMs));
+        const end = keepsLast === true ? partition.end - 1 : partition.end;
+        const to = Math.min(extent.to, end, limitOf(candidate, extent.lastMs));
         if (to <= Math.max(from, extent.from)) continue;
         freedBytes += bytesFrom(extent, from) - bytesFrom(extent, to);
         if (to > delivered) undeliveredBytes += bytesFrom(extent, Math.max(from, delivered)) - bytesFrom(extent, to);

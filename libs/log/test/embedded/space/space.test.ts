@@ -84,6 +84,22 @@ test('samples are refused only once all that is left is undelivered, and are acc
   await log.append([sample('more', RECORD_BYTES)]);
 });
 
+test('a full log keeps the last record of a partition that holds a checkpoint', async () => {
+  const results = { ...SAMPLES, name: 'results' };
+  await open({
+    needs: (topic) =>
+      topic === results.name ? { groups: [], keepMs: 5 * MINUTE, keepsLast: true } : { groups: ['store'], keepMs: 0 },
+  });
+  await log.createTopics([SAMPLES, results]);
+  await log.append(['result', 'checkpoint'].map((text) => ({ ...sample(text), topic: results.name })));
+  const fill = async (): Promise<never> => {
+    for (;;) await appendOne();
+  };
+  await expect(fill()).rejects.toMatchObject({ reason: 'full' });
+  await until(async () => (await log.bounds(results.name, 0)).start > 0, { what: 'the result to go' });
+  expect([...(await readBack(log, results.name, 1)).texts.values()]).toEqual(['checkpoint']);
+});
+
 test('what a stopped consumer would read again counts as needed, however long ago it stopped', async () => {
   const shares: number[] = [];
   await open({

@@ -87,8 +87,10 @@ export function needsOf(readers: Readers): Needs {
         const notifier = alerting.enabled ? rollup('rollup-notifier') : [];
         const rest = others.filter((group) => group !== `${prefix}rollup-notifier` || running.includes(group));
         // Forward chooses its topics at its start. A target that ran with earlier rules no longer reads this one.
-        if (forwardsRollups(initial) || hasRules(config)) return held([...targets, ...notifier, ...rest], keepMs);
-        return held([...notifier, ...(services.includes('forward') ? [] : rest)], keepMs);
+        if (!forwardsRollups(initial) && !hasRules(config))
+          return held([...notifier, ...(services.includes('forward') ? [] : rest)], keepMs);
+        // Without its checkpoints, rollup would skip the evaluations that have waited for room.
+        return { ...held([...targets, ...notifier, ...rest], keepMs), keepsLast: true };
       }
       case 'aggregates': {
         // An aggregator's offset stays before its last snapshot.
