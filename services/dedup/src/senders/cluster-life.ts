@@ -1,5 +1,6 @@
 // Decides whether a cluster still misses its silent senders (SPEC.md, "The life of a cluster"). If it does, it pages
 // and its alerts are held. If they are gone, neither happens.
+import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { clusterIdOf, clusterKey } from '@tandem/records';
 
 import type { AgentState } from '../election/agent-state.ts';
@@ -45,7 +46,9 @@ export class ClusterLife {
     const isOutlived = agent?.standing === 'sending' && this.#isOutlived(pair, agent, isSilent);
     if (isOutlived && (agent.sinceMs > aliveAtOf(pair) || goesOnUnpaired(this.#known.index, name))) return 'replaced';
     if (isSilent && this.#settings.isEphemeral?.(name.cluster) === true) return 'ephemeral';
-    if (!isSilent && !(pair.kind === 'elected' && this.#isOverdue(pair))) return undefined;
+    // Once all targets have ended, no further scrape is due, so only the other queues of their senders are waited for.
+    const isQuiet = this.#isOverdue(pair) || this.#known.silences.nowMs > aliveAtOf(pair) + QUEUES_APART_MS;
+    if (!isSilent && !(pair.kind === 'elected' && isQuiet)) return undefined;
     const { haveEnded } = this.#known.index.targets(tableKeyOf(clusterKey(name.tenant, name.cluster)));
     return haveEnded ? 'targets-ended' : undefined;
   }

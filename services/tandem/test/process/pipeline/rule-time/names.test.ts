@@ -58,6 +58,34 @@ test.each<[string, readonly string[], restartsAt: number | undefined]>([
   expect(await pagesOf(MISSED, senders, restartsAt)).toEqual(FIRED);
 });
 
+test.each([15, 60])(
+  'the alerts of a removed target that was scraped every %d s end soon after its markers',
+  async (every) => {
+    const lastAt = 121;
+    // Prometheus writes the markers two intervals after the last scrape, with the time of the first missing one.
+    const markersAt = lastAt + 2 * every;
+    const senders = ['a', 'b'].map((replica): Agent => {
+      const target = { ...DB, instance: 'two', __replica__: replica };
+      const ofTarget = (at: number): Series => {
+        if (at === markersAt) return scraped(lastAt + every, target, ['up', 'x'], true);
+        return at <= lastAt && (at - 1) % every === 0 ? scraped(at, target, ['up', 'x']) : [];
+      };
+      return { scrape: (at) => [[...scraped(at, { ...PROD, __replica__: replica }, ['up']), ...ofTarget(at)]] };
+    });
+    const pager = new Pager();
+    const interval = `${SCRAPE_INTERVAL}s`;
+    const groups = [
+      { name: 'own alerts', interval, rules: [{ alert: 'Own', expr: 'x > 0' }] },
+      { name: 'fleet', interval, rules: [{ alert: 'Across', expr: 'x > 0' }] },
+    ];
+    const { arrivals } = new Agents([...senders, BYSTANDER]);
+    const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager });
+    await stage.run(() => stage.passTo(markersAt + 60, 5));
+    const told = pager.pages.map(({ name, isFiring }) => `${name} ${isFiring ? 'fires' : 'ends'}`);
+    expect(told.toSorted()).toEqual(ENDED);
+  },
+);
+
 test('no evaluation is said to lack the samples of a name whose exporter was removed', async () => {
   const senders = pair((at, show) => [[...show(PROD, ['up']), ...(at > 106 ? [] : show(DB, ['up', 'x'], at > 100))]]);
   const interval = `${SCRAPE_INTERVAL}s`;
