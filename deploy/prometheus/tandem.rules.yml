@@ -37,7 +37,7 @@ groups:
         annotations:
           summary: >-
             The {{ $labels.kind }} {{ $labels.name }} has no memory for cluster "{{ or $labels.exported_cluster
-            $labels.cluster }}", where the label "{{ $labels.label }}" has grown.
+            $labels.cluster }}"{{ with $labels.label }}, where the label "{{ . }}" has grown{{ end }}.
           runbook: docs/runbook.md#tandemovermemorybudget
 
       - alert: TandemTopicsMisconfigured

@@ -22,6 +22,8 @@ export class CrowdedReport {
   /** The newest series of the metrics that are yet to be shown, by their keys. */
   readonly #examples = new Map<string, (readonly Label[])[]>();
   readonly #hiders = new Map<string, () => void>();
+  /** The keys of the metrics that are shown without a label. */
+  readonly #unexplained = new Set<string>();
 
   constructor(show: ShowOverBudget) {
     this.#show = show;
@@ -31,25 +33,30 @@ export class CrowdedReport {
     return this.#hiders.has(key);
   }
 
-  /** Notes a series of a metric that has no room. */
-  note(key: string, labels: readonly Label[]): void {
+  /** Notes a series of a metric that has no room. Its labels are left out if they may not show the cause. */
+  note(key: string, labels?: readonly Label[]): void {
     const isFull = this.#hiders.size + this.#examples.size >= MAX_SHOWN;
-    if (this.has(key) || (isFull && !this.#examples.has(key))) return;
+    const isNews = this.has(key) ? labels !== undefined && this.#unexplained.has(key) : !isFull;
+    if (!isNews && !this.#examples.has(key)) return;
     const examples = entryOf(this.#examples, key, () => []);
-    if (examples.push(labels) > EXAMPLES) examples.shift();
+    if (labels !== undefined && examples.push(labels) > EXAMPLES) examples.shift();
   }
 
   /** Shows the metrics that have been noted, and hides those that have room again. */
   update(isCrowded: (key: string) => boolean): void {
     for (const [key, examples] of this.#examples) {
       const [tenant, cluster, , name] = metricNameOf(key);
+      this.#hide(key);
+      if (examples.length === 0) this.#unexplained.add(key);
       this.#hiders.set(key, this.#show({ name: name || NEW_METRICS, tenant, cluster }, examples));
     }
     this.#examples.clear();
-    for (const [key, hide] of this.#hiders) {
-      if (isCrowded(key)) continue;
-      hide();
-      this.#hiders.delete(key);
-    }
+    for (const key of this.#hiders.keys()) if (!isCrowded(key)) this.#hide(key);
+  }
+
+  #hide(key: string): void {
+    this.#hiders.get(key)?.();
+    this.#hiders.delete(key);
+    this.#unexplained.delete(key);
   }
 }

@@ -24,6 +24,8 @@ interface MemoryBudget {
 /** A metric that is `out` gets no further series. One that is `on-trial` is still raw, but has them all again. */
 interface Crowded {
   readonly phase: 'out' | 'on-trial';
+  /** Whether an earlier owner has put it out. The series that have grown may have ended since. */
+  readonly isInherited?: boolean;
   /** Log time, Unix ms. The next review sets it. */
   sinceMs?: number;
 }
@@ -67,7 +69,7 @@ export class Room {
     this.#account = budget.open();
     this.#report = new CrowdedReport(show);
     for (const key of schedule.forms.keys())
-      if (schedule.crowdedOutMs(key) !== undefined) this.#crowded.set(key, { phase: 'out' });
+      if (schedule.crowdedOutMs(key) !== undefined) this.#crowded.set(key, { phase: 'out', isInherited: true });
   }
 
   /** Whether a metric that is out still has series. */
@@ -107,7 +109,7 @@ export class Room {
   admits(tenant: Tenant, key: string, labels: readonly Label[]): boolean {
     if (this.#unmeasuredBytes > UNMEASURED_SHARE * this.#budget.limitBytes) this.#makeRoom();
     if (this.#isOut(key)) {
-      this.#report.note(key, labels);
+      this.#report.note(key, this.#crowded.get(key)?.isInherited === true ? undefined : labels);
       return false;
     }
     // A metric without a form is sent raw, so it loses nothing by not being watched.

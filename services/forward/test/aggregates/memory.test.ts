@@ -81,6 +81,20 @@ test.each([
   expectNeighbourWell(site, 360);
 });
 
+test.each([
+  ['has ended', 200, ''],
+  ['goes on', Infinity, 'order'],
+])('no other label is blamed after a restart, if the explosion %s', async (_, to, label) => {
+  const site = await startSite();
+  explode(site, 'orders_total', { from: 150, to });
+  await site.runTo(230);
+  await restart(site);
+  await site.runTo(260);
+  expect([...site.overBudget]).toMatchObject([{ name: 'orders_total', label: '' }]);
+  await site.runTo(480);
+  expect([...site.overBudget]).toMatchObject([{ name: 'orders_total', label }]);
+});
+
 test('pods that come and go are forgotten in time, so their metric stays aggregated', async () => {
   const site = await startSite();
   for (let from = 100; from < 1500; from += 20) site.sender.add(() => ({ queue: 1 }), { from, to: from + 30 });
