@@ -61,7 +61,7 @@ export function lossFindings({ instances }: Facts, target: string): readonly Fin
   return [
     failing(
       `${cause} has removed samples that had not reached ${target}.`,
-      `It has lost ${count}, ${range}. ${remedy}`,
+      `The log no longer has ${count}, ${range}. ${remedy}`,
     ),
   ];
 }

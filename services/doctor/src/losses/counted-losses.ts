@@ -166,6 +166,27 @@ export function countedLosses(instances: readonly Instance[], ledger: ReadonlySe
   });
 }
 
+/** Forward counts a gap when it comes to it, which it does not while the store is down. */
+export function gapsAhead(instances: readonly Instance[]): readonly Loss[] {
+  const isCounted = (target = ''): boolean =>
+    seriesOf(instances, 'tandem_forward_lost_to_retention_records_total', { target }).some(
+      ({ quietMs }) => quietMs < DAY_MS,
+    );
+  const gaps = seriesOf(instances, 'tandem_forward_retention_loss').filter(
+    ({ labels }) => !isCounted(labels['target']),
+  );
+  if (gaps.length === 0) return [];
+  const count = plural(
+    sumOf(gaps, ({ value }) => value),
+    'sample',
+  );
+  const targets = listed(gaps.map(({ labels }) => labels['target'] ?? ''));
+  const what = `Retention has removed up to ${count} that have yet to reach ${targets}`;
+  return [
+    { what, remedy: 'Bring the store back. Forward may still have the oldest of them in memory.', isUnsure: true },
+  ];
+}
+
 export function uptimeMsOf({ report }: Instance): number {
   return report.sentAtMs - report.startedAtMs;
 }

@@ -8,7 +8,7 @@ import type { RejectRow, Rejects } from '@tandem/api/system';
 import { MAYBE_REPEAT } from '@tandem/forward';
 
 import { listed } from '../findings/facts.ts';
-import { countedLosses, uptimeMsOf } from './counted-losses.ts';
+import { countedLosses, gapsAhead, uptimeMsOf } from './counted-losses.ts';
 import type { Drops } from './ledger-drops.ts';
 import { DAY_MS, type Loss, sumOf } from './loss.ts';
 
@@ -26,6 +26,7 @@ export function judgeLosses(evidence: LossEvidence): Losses {
   const { instances, ledger } = evidence;
   const losses = [
     ...countedLosses(instances, new Set(ledger?.drops.map(({ reason }) => reason))),
+    ...gapsAhead(instances),
     ...ledgerLosses(evidence),
     ...auditLosses(evidence),
     ...rejectLosses(evidence),
@@ -136,7 +137,7 @@ function blindSpots(evidence: LossEvidence): readonly string[] {
     ...(uptimeMs >= DAY_MS
       ? []
       : [
-          `Refused writes and loss to retention are known only since a start ${formatSeconds(Math.round(uptimeMs / 1000))} ago.`,
+          `Refused writes, samples that forward left out and loss to retention are known only since a start ${formatSeconds(Math.round(uptimeMs / 1000))} ago.`,
         ]),
   ];
 }

@@ -268,7 +268,7 @@ test.each(['out of order sample', 'duplicate sample for timestamp', '(err-mimir-
 );
 
 test('a loss to retention is told in samples and times, over all instances', () => {
-  expect(judge(running(LOSING)).findings[0]?.remedy).toContain('lost 1,200 samples, from 10:00 to 10:20.');
+  expect(judge(running(LOSING)).findings[0]?.remedy).toContain('no longer has 1,200 samples, from 10:00 to 10:20.');
   const instances = [instanceOf({ ...FLOWING, ...LOSING }), instanceOf(lost(34, 'estimate', '09:50', '10:10'))];
   expect(judge({ instances }).findings[0]?.remedy).toContain('an estimated 1,234 samples, from 09:50 to 10:20.');
 });

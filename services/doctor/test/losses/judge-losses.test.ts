@@ -55,6 +55,18 @@ test.each<[string, Change]>([
   expect(problemsWith(change)).toEqual([expect.stringContaining(words)]);
 });
 
+test.each<[string, MetricFields, string]>([
+  ['is still down', {}, 'Retention has removed up to 7,080 samples that have yet to reach s.'],
+  [
+    'has come to the gap',
+    counter('forward_lost_to_retention_records', { target: 's' }),
+    'up to 7 records that had not reached s',
+  ],
+])('a loss to retention is told once if the store %s', (_, counters, words) => {
+  const metrics = { ...counters, tandem_forward_retention_loss: [{ labels: { target: 's' }, value: 7080 }] };
+  expect(problemsWith({ instances: [instanceOf(metrics)] })).toEqual([expect.stringContaining(words)]);
+});
+
 test.each<[string, Change]>([
   ['Not read in full: the ledger', { ledger: { drops: [], isComplete: false } }],
   ['Not read in full: the audit, the rejects', { audits: undefined, rejects: undefined }],
