@@ -68,7 +68,7 @@ export async function readContents(log: Log, prefix: string): Promise<LogContent
   return {
     samples: (await all('samples'))
       .filter(({ record }) => isBody(record.headers))
-      .map((entry) => bodyRecord(entry, decodeSamplesHeaders(entry.record.headers))),
+      .map((entry) => withReplica(bodyRecord(entry, decodeSamplesHeaders(entry.record.headers)))),
     deduped: bodies(deduped.filter(({ record }) => !isWatermark(record.headers))),
     watermarks: deduped
       .filter(({ record }) => isWatermark(record.headers))
@@ -103,6 +103,14 @@ function bodyRecord<H extends Pick<SamplesHeaders, 'protocol'>>(
   const body = record.value ?? new Uint8Array();
   const samples = body.length === 0 ? [] : samplesOf(headers.protocol === '1.0' ? 'v1' : 'v2', body);
   return { partition, offset: record.offset, appendedMs: record.timestampMs, headers, samples };
+}
+
+/** A compact 1.0 body may name its replica only in the headers. The senders' ledger still shows a wrong name there. */
+function withReplica(record: BodyRecord<SamplesHeaders>): BodyRecord<SamplesHeaders> {
+  const { encoding, protocol, pair } = record.headers;
+  if (encoding !== 'compact' || protocol !== '1.0' || pair === undefined) return record;
+  const samples = record.samples.map((sample) => ({ ...sample, replica: sample.replica || pair.replica }));
+  return { ...record, samples };
 }
 
 function valueRecord<T>(
