@@ -55,17 +55,22 @@ export interface RowList {
 
 export type Admission = 'emit' | 'wait' | 'drop';
 
+const NEVER_UNPAIRED = (_row: number): number => -Infinity;
+
 /** Presents the output of a stream to the rules of the merge, at one moment. */
 export class OutputView {
   readonly targets: EmittedTargets;
   readonly table: SeriesTable;
   readonly sources: Sources;
   readonly situation: Situation;
+  /** Returns when a single agent last sent a series (Unix ms), or −∞. The output has no hole up to then. */
+  readonly unpairedMsOf: (row: number) => number;
   /** Every series that was seen since the first time is live, and none that was last seen before the second. */
   readonly #liveSinceMs: number;
   readonly #slowLiveSinceMs: number;
 
-  constructor(targets: EmittedTargets, sources: Sources, situation: Situation) {
+  constructor(targets: EmittedTargets, sources: Sources, situation: Situation, unpairedMsOf = NEVER_UNPAIRED) {
+    this.unpairedMsOf = unpairedMsOf;
     this.targets = targets;
     this.table = targets.table;
     this.sources = sources;

@@ -1,6 +1,7 @@
 import { clusterIdOf } from '@tandem/records';
 
 import type { SupplyingReplica } from '../output/sources.ts';
+import { unpairedTimesOf } from '../output/unpaired-successor.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
 import { type Decided, decideOn, NOTHING_WAITS, tickSamples } from './decide/decisions.ts';
 import { dueTargets } from './decide/due-targets.ts';
@@ -54,6 +55,8 @@ export class StreamMerge {
   leftOut = 0;
   readonly #options: MergeOptions;
   readonly #key: string;
+  /** A shard has none, because its agent's series may be in any partition. */
+  readonly #unpairedMsOf: ((row: number) => number) | undefined;
   #phase: MergePhase = 'closed';
   /** Whether a replica has been elected since the last tick, and whether its records have waited for that. */
   #election: 'none' | 'plain' | 'with-backlog' = 'none';
@@ -65,6 +68,8 @@ export class StreamMerge {
     this.state = state;
     this.open = new OpenTargets(options, state.stream, options.records.of(state.stream.id));
     this.#key = keyText(state.stream.key);
+    const { name, shard } = state.stream;
+    this.#unpairedMsOf = shard === undefined ? unpairedTimesOf(options.state.index, name) : undefined;
     this.#arrivals = state.replicas.arrivals;
   }
 
@@ -334,6 +339,6 @@ export class StreamMerge {
     const { enabled: fills, up } = activeSettings.rules().fill(tenant, clusterIdOf(tenant, cluster));
     const settings = { windowMs: activeSettings.current.seamWindowMs, fills, fillsUp: fills && up === 'any' };
     const situation = situationOf(this.state, replica, settings, nowMs);
-    return new OutputView(index.targets(this.#key), index.sources(this.#key), situation);
+    return new OutputView(index.targets(this.#key), index.sources(this.#key), situation, this.#unpairedMsOf);
   }
 }

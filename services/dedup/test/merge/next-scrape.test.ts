@@ -77,6 +77,7 @@ function decide({
       visitors: [],
       adding: [],
       replacedMs: -Infinity,
+      unpairedMs: -Infinity,
       rivalOf: () => rival,
       isContested: () => false,
       ...signs,

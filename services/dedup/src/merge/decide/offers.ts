@@ -35,10 +35,12 @@ export interface Facts extends Question {
 
 /** Returns a replica's next scrape. One that fits goes before any other, except the source's end of all series. */
 export function offerOf(question: Question, replica: string): Offer | undefined {
-  const { emitted, copies, refused } = question;
+  const { emitted, copies, refused, situation, signs } = question;
   const { lastMs, intervalMs, source, series, isRunning } = emitted;
   const afterMs = Math.max(lastMs, refused.get(replica) ?? -Infinity);
-  const holeMs = lastMs + (HOLE_INTERVALS + (replica === source ? 0 : JITTER)) * intervalMs;
+  // A pair that returns after an agent has stood in for it leaves no hole.
+  const coveredMs = replica === situation.elected ? Math.max(lastMs, signs.unpairedMs) : lastMs;
+  const holeMs = coveredMs + (HOLE_INTERVALS + (replica === source ? 0 : JITTER)) * intervalMs;
   const usable = copies.get(replica)?.filter((one) => one.timeMs > afterMs && isUsable(question, replica, one));
   const fits = ({ kind, timeMs }: Scrape): boolean => kind === 'data' && !(isRunning && timeMs > holeMs);
   const ends = ({ kind, samples }: Scrape): boolean => kind === 'end' && replica === source && samples >= series;

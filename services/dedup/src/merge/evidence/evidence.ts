@@ -60,6 +60,7 @@ export class Evidence {
       return isScraped && report !== 'well' ? this.additions.rivalOf(standby, upKey !== undefined) : 'none';
     };
     const adding = isAdded ? await this.#adding(subject) : [];
+    const [row] = cohort.rows;
     return {
       report,
       isAway: this.isAway,
@@ -67,6 +68,7 @@ export class Evidence {
       adding,
       visitors: adding.filter((replica) => this.additions.isVisitor(replica)),
       replacedMs: emitted.lastMs === -Infinity ? this.#moment.view.replacedMs(key) : -Infinity,
+      unpairedMs: row === undefined ? -Infinity : this.#moment.view.unpairedMsOf(row),
       rivalOf,
       isContested: (standby, scrape) =>
         !isGuest && this.#isContested(subject, standby, scrape, upKey !== undefined && report !== 'failing'),

@@ -30,6 +30,8 @@ export interface Signs {
   readonly visitors: readonly string[];
   /** Before this time the output has other series of its target, which ended when they moved to another replica. */
   readonly replacedMs: number;
+  /** The time of its newest sample without a replica label, or −∞. */
+  readonly unpairedMs: number;
   rivalOf(standby: string): Rival;
   /** Checks whether a standby's scrape is from a time at which the cohort had a rival. */
   isContested(standby: string, scrape: Scrape): boolean;

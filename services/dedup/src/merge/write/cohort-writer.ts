@@ -74,7 +74,9 @@ export class CohortWriter {
       // A series that is behind the rest of its scrape may have a request that was overtaken.
       const mayBeOvertaken = sent.isUnordered && emitted.isSteady && !isSkipping && timeMs > untilSettledMs;
       const isNextScrape = isStale && view.distanceMs(picked) <= HOLE_INTERVALS * scrapeIntervalMs;
-      const verdict = view.admit(picked, take.isHeld || (mayBeOvertaken && !isNextScrape), emitted.intervalMs);
+      const followsAgent = mayBeOvertaken && timeMs - view.unpairedMsOf(row) <= HOLE_INTERVALS * emitted.intervalMs;
+      const mayWait = take.isHeld || (mayBeOvertaken && !isNextScrape && !followsAgent);
+      const verdict = view.admit(picked, mayWait, emitted.intervalMs);
       if (verdict === 'wait') {
         if (timeMs === timestampMs) waiting.add(row);
         this.waitingFromMs = Math.min(this.waitingFromMs, table.lastMs(row));

@@ -60,6 +60,24 @@ test.each<[string, readonly Agent[], restartsAt: number]>([
   expect(pagesOf(pager)).toEqual(FIRED);
 });
 
+test('no alert sees a gap if vmagents take back the removal of their replica label', async () => {
+  const servers = [
+    server('a', 1, 130),
+    server('b', 4, 130),
+    server(undefined, 140, 300),
+    server('a', 310),
+    server('b', 313),
+  ];
+  const pager = new Pager();
+  const interval = `${SCRAPE_INTERVAL}s`;
+  const rules = [{ alert: 'Busy', expr: `sum by (cluster) (rate(x[1m])) > ${0.9 * MACHINES}` }];
+  const { arrivals } = new Agents(servers.map((each) => ({ ...each, isVmagent: true })));
+  const groups = [{ name: 'fleet', interval, rules }];
+  const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager });
+  await stage.run(() => stage.passTo(END, SCRAPE_INTERVAL / 3));
+  expect(pagesOf(pager)).toEqual(['Busy fires']);
+});
+
 const ENDED = ['fleet has samples ends', ...FIRED, 'own has samples ends'].toSorted();
 
 test.each([
