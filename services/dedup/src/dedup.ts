@@ -35,7 +35,7 @@ export interface DedupOptions extends Omit<InstanceContext, 'reader' | 'appender
   /** Takes the log's place for joining groups. */
   readonly groups?: Pick<ConsumerGroups, 'join'> | undefined;
   readonly leases: LeaseStore;
-  /** The budget of the process, in which the tables of series and the merges' reserve count. */
+  /** The budget of the process, in which the tables of series and the merges' samples count. */
   readonly memory?: MemoryBudget | undefined;
   readonly settings: DedupSettings;
   /** By default the settings count as read now, and thus as newer than those of other instances. */
@@ -143,7 +143,8 @@ export class DedupService implements Component {
     await slots.start(AbortSignal.any([signal, this.#stopped.signal]));
     this.#background.push(slots.follow(this.#supervisor, this.#stopped.signal));
     const { memory, clock } = this.#options;
-    const tablesBytes = (): number => sum(this.#processors.map(({ state }) => state.index.memoryBytes));
+    // The merges' loans have an account of their own.
+    const tablesBytes = (): number => Math.max(0, this.#seriesBytes - this.#context.budget.lentBytes);
     if (memory !== undefined) countTables(memory, tablesBytes, clock, this.#stopped.signal);
     await this.#join('samples', settings.group, signal);
     if (electsSpread(settings)) await this.#join('heartbeats', electorGroup(settings), signal);
@@ -265,8 +266,7 @@ export class DedupService implements Component {
     metrics.claims.set(this.#workersOf('samples').length);
     metrics.settingsForeign.set([...this.#workers].filter(({ hasForeignSettings }) => hasForeignSettings).length);
     metrics.series.set(this.seriesCount());
-    const parts = [...processors.map(({ state }) => state.index), ...merges.map(({ open }) => open)];
-    metrics.seriesBytes.set(sum(parts.map(({ memoryBytes }) => memoryBytes)));
+    metrics.seriesBytes.set(this.#seriesBytes);
     metrics.seamsOpen.set(merges.filter(({ isReading }) => isReading).length);
     metrics.fillsOpen.set(merges.filter(({ state }) => state.fill !== undefined).length);
     metrics.standbysRead.set(merges.filter(({ open }) => open.all.size > 0).length);
@@ -288,6 +288,12 @@ export class DedupService implements Component {
       const [user = '', cluster = ''] = clusterId.split('/').map(unescapeSegment);
       suddenGrowth.set({ user, cluster }, gain);
     }
+  }
+
+  /** The memory of the tables of series, and of the samples that the merges hold. */
+  get #seriesBytes(): number {
+    const parts = this.#processors.flatMap(({ state, merges }) => [state.index, ...merges.all.map(({ open }) => open)]);
+    return sum(parts.map(({ memoryBytes }) => memoryBytes));
   }
 
   #collectSilences(): void {

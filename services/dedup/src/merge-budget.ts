@@ -60,10 +60,15 @@ export class MergeBudget {
     this.#publish();
   }
 
-  #publish(): void {
+  /** What all streams hold beyond their shares. */
+  get lentBytes(): number {
     let bytes = 0;
     for (const [{ signal }, loanBytes] of this.#loans) if (!signal.aborted) bytes += loanBytes;
+    return bytes;
+  }
+
+  #publish(): void {
     const { offHeapWeight = 1, limitBytes = Infinity } = this.#memory ?? {};
-    this.#account?.hold(Math.min(bytes * offHeapWeight, limitBytes * MAX_PROCESS_SHARE), 0);
+    this.#account?.hold(Math.min(this.lentBytes * offHeapWeight, limitBytes * MAX_PROCESS_SHARE), 0);
   }
 }
