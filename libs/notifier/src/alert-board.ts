@@ -143,6 +143,7 @@ export class AlertBoard {
         return {
           lane,
           lists: (key) => this.#summaries.hasFiring(`${file};${name}`, tenant, key, lane?.newest.timeMs ?? -Infinity),
+          hasBegun: lanes !== undefined || this.#summaries.appendedAtMs(`${file};${name}`) > -Infinity,
           laneKind: planned.laneScheme.kind,
         };
       });

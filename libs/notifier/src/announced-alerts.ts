@@ -43,6 +43,8 @@ interface NewHome {
   readonly laneKind: 'tenant' | 'cluster';
   /** Takes an alert's labels as a key, and checks whether the group's last summary has that alert firing. */
   readonly lists: (key: string) => boolean;
+  /** Whether the group has written any summary or snapshot. After a reload that takes a minute. */
+  readonly hasBegun: boolean;
 }
 
 export type NewHomes = (placed: PlacedAlert) => readonly NewHome[];
@@ -174,7 +176,10 @@ export class AnnouncedAlerts {
       known.awaitsCluster = homes.some((home) => home.laneKind === 'cluster') && nowMs - known.confirmedAtMs < stopMs;
       if (known.awaitsCluster) this.heldAtMs = nowMs;
       const awayMs = known.endedAtMs === undefined ? nowMs - (known.leftAtMs ?? nowMs) : 0;
-      known.isUnlisted = awayMs > HANDOVER_MS && !homes.some((home) => hasFiring(home, key));
+      // After a second rename, the group in between still has the alert, and the new one has yet to list it.
+      const mayList = (home: NewHome): boolean =>
+        hasFiring(home, key) || (!home.hasBegun && known.isUnlisted === false);
+      known.isUnlisted = awayMs > HANDOVER_MS && !homes.some(mayList);
       if (homes.length > 0) this.#leaveTo(homes, key, known);
       if ((known.endedAtMs ?? Infinity) < forgetBeforeMs || (known.isUnlisted && awayMs > stopMs))
         this.announced.delete(key);

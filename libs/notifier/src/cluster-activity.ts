@@ -62,7 +62,11 @@ export class ClusterActivity {
     const { tenant, cluster, heardAtMs } = decoded.value;
     const unheardMs = readHeader(record.headers, 'unheardMs');
     this.#byId = undefined;
-    this.#byKey.set(key, { tenant, cluster: cluster ?? '', heardAtMs, unheardMs, isAgent: true });
+    const last = this.#byKey.get(key);
+    // Dedup stores a retired agent once more, without its silence, before it deletes the record.
+    if (last?.unheardMs !== undefined && unheardMs === undefined && heardAtMs === last.heardAtMs)
+      this.#forget(key, record.timestampMs);
+    else this.#byKey.set(key, { tenant, cluster: cluster ?? '', heardAtMs, unheardMs, isAgent: true });
   }
 
   /**

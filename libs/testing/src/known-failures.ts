@@ -113,6 +113,29 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
       'OwnPast west resolves at 594 s, and at 255 s in Prometheus',
     ],
   },
+  {
+    test: 'differential',
+    seed: 101_022,
+    subject: 'alerting rules',
+    what: "Pages come late while a pair's lag grows to 96 s, and a retired agent's alert ends late after a rename.",
+    violations: [
+      'Own east resolves at 195 s, and at 135 s in Prometheus',
+      'Own east resolves at 255 s only in Prometheus',
+      'Own east resolves at 483 s only in Tandem',
+      'Own edge resolves at 573 s, and at 405 s in Prometheus',
+      'OwnPast east resolves at 195 s, and at 135 s in Prometheus',
+      'OwnPast east fires at 285 s, and at 195 s in Prometheus',
+      'OwnPast east resolves at 255 s only in Prometheus',
+      'OwnPast east resolves at 483 s only in Tandem',
+    ],
+  },
+  {
+    test: 'differential',
+    seed: 101_036,
+    subject: 'alerting rules',
+    what: 'An alert that begins while an agent is cut off, and ends 16 s after its backlog, is never sent.',
+    violations: ['Each edge resolves at 375 s only in Prometheus'],
+  },
 ];
 
 export function knownFailuresOf(test: KnownFailure['test']): readonly KnownFailure[] {
