@@ -5,6 +5,7 @@ export {
   dueRules,
   groupNameOf,
   hasAlertingRules,
+  hasExactResults,
   hasLanePerCluster,
   hasRecordingRules,
   isEvaluation,

@@ -67,8 +67,6 @@ interface EvaluationContext {
   readonly history?: TenantHistory | undefined;
   /** It is set in a provisional pass, and takes the results of the recording rules in place of the history. */
   readonly provisional?: Pick<TenantHistory, 'add'> | undefined;
-  /** Whether only alerts read what this pass adds to the history. All its rules then see late clusters as alerts do. */
-  readonly isForAlerts?: boolean;
   /** Tells whose series a leaf reads from the history, if clusters are missing. */
   readonly originsInHistory?: ((leaf: Leaf) => Origins) | undefined;
   /** Returns the previous output of the rule at an index, if known. */
@@ -219,7 +217,7 @@ function inputsOfRules(
   // A source of 0.5.0 sends the newest samples only for the leaves of alerting rules.
   const newestIfSent = (leaf: Leaf): readonly GroupPartial[] =>
     (read(leaf, 'late-newest').length > 0 ? newest : all).ofStream(leaf);
-  const isNewest = isUneven && context.isForAlerts === true;
+  const isNewest = isUneven && context.provisional !== undefined;
   const ofOthers = isNewest ? inputsOf({ ofStream: newestIfSent, ofHistory }, timeMs, isPrimary) : inputs;
   const originsOf = ({ leaves = [], historyLeaves = [] }: PlannedRule): Origins => {
     const recorded = historyLeaves.flatMap((leaf) => context.originsInHistory?.(leaf) ?? []);

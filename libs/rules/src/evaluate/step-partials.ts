@@ -8,7 +8,6 @@ import { sourceLeavesOf } from '../plan/duplicates.ts';
 import {
   dueRules,
   hasLanePerCluster,
-  hasRecordingRules,
   isEvaluation,
   type PlannedGroup,
   type PlannedRule,
@@ -90,9 +89,9 @@ function viewsOf(
   add('on-time', leaves, (cluster) => (lastSeen.has(cluster) ? undefined : timeMs));
   if (lastSeen.size > 0) {
     const ofAlerts = dueOf(group.rules.filter(({ rule }) => isAlerting(rule)));
-    const isForAlerts = passIn(tenant, includes) === 'provisional' || !hasRecordingRules(group);
+    const isProvisional = passIn(tenant, includes) === 'provisional';
     const isRead = ({ rule, isInHistory }: PlannedRule): boolean => isAlerting(rule) || isInHistory === true;
-    const atNewest = isForAlerts ? dueOf(dueRules(group, timeMs).filter(isRead)) : ofAlerts;
+    const atNewest = isProvisional ? dueOf(dueRules(group, timeMs).filter(isRead)) : ofAlerts;
     add('missing', leaves, (cluster) => (isMissing(cluster) ? timeMs : undefined));
     add('missing-before', ofAlerts, (cluster) => (isMissing(cluster) ? lastSeen.get(cluster)?.ms : undefined));
     add('late', leaves, (cluster) => (isLate(cluster) ? timeMs : undefined));

@@ -11,7 +11,7 @@ import { RecordedSeries } from '../evaluate/recorded-series.ts';
 import type { Fill } from '../evaluate/withheld.ts';
 import { type Lane, type MissingClusters, type Pass, tenantOf } from '../lanes/lanes.ts';
 import type { Lack } from '../plan/losses.ts';
-import { hasRecordingRules, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
+import { hasExactResults, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Leaf, Origins } from '../plan/program.ts';
 import { isRecordedAs } from '../plan/rule.ts';
 import { ProvisionalResults, type TickResults } from './provisional-results.ts';
@@ -123,8 +123,7 @@ export class GroupMerger {
     this.#memory.passTime(timeMs);
     const tenant = tenantOf(lane);
     const isProvisional = pass === 'provisional';
-    const isForAlerts = isProvisional || !hasRecordingRules(planned);
-    const history = recorded?.of(lane, isForAlerts);
+    const history = recorded?.of(lane, isProvisional || !hasExactResults(planned));
     const provisional = isProvisional ? new ProvisionalResults(tenant, { timeMs, isRepeated }, recorded) : undefined;
     const originsInHistory =
       recorded && ((leaf: Leaf): Origins => recorded.originsOf(tenant, leaf, timeMs, run.missing));
@@ -141,7 +140,6 @@ export class GroupMerger {
     const context = { tenant, timeMs, isPrimary, isInactive, history, provisional, originsInHistory, lastOf };
     const tick = evaluateRules(planned, partials ?? new Map(), {
       ...context,
-      isForAlerts,
       lackOf: run.lackOf,
       failuresOf: (rule) => this.#memory.failuresOf(rule, lane, timeMs),
       fills: isProvisional ? undefined : fills,

@@ -90,6 +90,11 @@ export function hasRecordingRules({ rules }: PlannedGroup): boolean {
   return rules.some(({ rule }) => !isAlerting(rule));
 }
 
+/** Whether it has results that must wait for all samples. Any group may read the steps of its subqueries. */
+export function hasExactResults(planned: PlannedGroup): boolean {
+  return hasRecordingRules(planned) || planned.stepsMs.length > 0;
+}
+
 /** Whether a replay cannot reproduce the last output, so that a partition's next owner must read it back. */
 export function dependsOnOutput({ isCumulative, historyLeaves }: PlannedGroup): boolean {
   return isCumulative || historyLeaves.length > 0;

@@ -1,7 +1,7 @@
 import {
   hasAlertingRules,
+  hasExactResults,
   hasLanePerCluster,
-  hasRecordingRules,
   type PlannedGroup,
   sharedNameOf,
 } from '@tandem/rules/groups';
@@ -33,12 +33,12 @@ export function isAwaited({ groups }: Pick<LinkedGroups, 'groups'>, kind: LaneSc
 }
 
 /**
- * Whether a group's recording rules may have to wait longer than the alerts that it advances with. A new version has
+ * Whether a group's recording rules and subqueries may have to wait longer than the alerts that it advances with. A new version has
  * such lanes if an older one does, because it takes over from that in each lane.
  */
 export function hasRecordingLanes(group: PlannedGroup, linked: LinkedGroups): boolean {
   if (!isAwaited(linked, group.laneScheme.kind)) return false;
-  return hasRecordingRules(group) || olderVersionsOf(group, linked).some(hasRecordingRules);
+  return hasExactResults(group) || olderVersionsOf(group, linked).some(hasExactResults);
 }
 
 export function olderVersionsOf(group: PlannedGroup, { groups, isChanging }: LinkedGroups): readonly PlannedGroup[] {
