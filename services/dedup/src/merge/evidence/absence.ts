@@ -5,7 +5,7 @@ import { goesOnUnpaired } from '../../output/unpaired-successor.ts';
 import type { Moment } from '../moment.ts';
 import type { OutputView } from '../output-view.ts';
 import type { RecentRecords } from '../sent/recent-records.ts';
-import { progressOf, type Situation } from '../situation.ts';
+import { heldFromMs, progressOf, type Situation } from '../situation.ts';
 import { BATCHES_MS, DELIVERY_MS, RECENT_MS, SILENCE_MS } from '../waits.ts';
 
 interface Arrival {
@@ -34,6 +34,8 @@ export function isElectedAway(view: OutputView, recent: RecentRecords): boolean 
   const { elected, replicas, nowMs } = view.situation;
   const own = progressOf(view.situation, elected);
   if (own === undefined || replicas.length < 2) return false;
+  // The silence of all replicas shows nothing about one. It only leaves fewer records to tell what is usual.
+  if (replicas.every(({ heardAtMs }) => heardAtMs < heldFromMs(view.situation))) return false;
   const leadMs = Math.max(...replicas.map(({ reachedMs }) => reachedMs)) - own.reachedMs;
   const mayLag = own.heardAtMs - own.reachedMs > DELIVERY_MS && leadMs > DELIVERY_MS;
   // Guests go on arriving under the name of a dead replica.
