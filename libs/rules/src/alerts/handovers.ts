@@ -8,6 +8,13 @@ import { type Inheritance, inheritanceOf, OFFERED, orphansIn } from './inherit-a
 /** What the log says of an heir and an alert. */
 type Answer = 'not begun' | 'offered' | 'has it' | 'lacks it';
 
+/** A tick of an heir's group. */
+export interface HeirTick {
+  readonly tickMs: number;
+  /** Whether it is one of an earlier version, which may have taken alerts over before a second edit. */
+  readonly isEarlier: boolean;
+}
+
 /** The last snapshots of a group in the log. */
 export interface LastSnapshots {
   /** Its `file;name`. */
@@ -26,7 +33,7 @@ export class Handovers implements Fates {
   /** The groups that may take over alerts from this partition, and have yet to show whether they do. */
   readonly #awaited = new Set<PlannedGroup>();
   /** The alerts of those that have begun, as they were after a tick. */
-  readonly #begun = new Map<PlannedGroup, { readonly tickMs: number; readonly alerts: ReadonlyMap<string, Alert> }>();
+  readonly #begun = new Map<PlannedGroup, HeirTick & { readonly alerts: ReadonlyMap<string, Alert> }>();
 
   constructor(heirs: Heirs, external: External) {
     this.#heirs = heirs;
@@ -81,19 +88,20 @@ export class Handovers implements Fates {
   }
 
   #answerOf({ planned, alerting }: Heir, { place, alert }: PlacedAlert): Answer {
-    const alerts = this.#begun.get(planned)?.alerts;
-    if (alerts === undefined) return 'not begun';
-    if (continues(alerts.get(idOf(place.tenant, alerting.key, alert)), alert)) return 'has it';
+    const { alerts, isEarlier } = this.#begun.get(planned) ?? {};
+    if (continues(alerts?.get(idOf(place.tenant, alerting.key, alert)), alert)) return 'has it';
+    if (alerts === undefined || isEarlier === true) return 'not begun';
     return alerts.has(idOf(place.tenant, OFFERED, alert)) ? 'offered' : 'lacks it';
   }
 
-  /** Returns the last tick of an heir that it has been told of, Unix ms. */
-  lastTickOf(planned: PlannedGroup): number | undefined {
-    return this.#begun.get(planned)?.tickMs;
+  /** Checks whether a tick is the last one of an heir that it has been told of. */
+  knows(planned: PlannedGroup, { tickMs, isEarlier }: HeirTick): boolean {
+    const last = this.#begun.get(planned);
+    return last?.tickMs === tickMs && last.isEarlier === isEarlier;
   }
 
-  noteTick(planned: PlannedGroup, tickMs: number, found: readonly LastSnapshots[]): void {
-    this.#begun.set(planned, { tickMs, alerts: alertsById(found.flatMap((last) => this.#ofTenants(last))) });
+  noteTick(planned: PlannedGroup, tick: HeirTick, found: readonly LastSnapshots[]): void {
+    this.#begun.set(planned, { ...tick, alerts: alertsById(found.flatMap((last) => this.#ofTenants(last))) });
     this.#awaited.delete(planned);
   }
 

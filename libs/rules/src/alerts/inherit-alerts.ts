@@ -1,7 +1,7 @@
 // Passes the alerts of rules that are edited or gone on to their heirs (see "Edits" in rollup's SPEC.md).
 import { groupBy } from '@tandem/runtime/maps';
 
-import type { PlannedGroup, PlannedRule } from '../plan/planned-group.ts';
+import { groupNameOf, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import { shortKeyOf } from '../plan/rule-reads.ts';
 import { type Alert, isActive, keyOf, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
 import { followRules, hashOf } from './follow-rules.ts';
@@ -41,10 +41,13 @@ export function orphansIn(snapshots: readonly Snapshot[], rules: readonly Planne
   return orphans;
 }
 
-/** A version that a later edit has already replaced is no successor, but it gets offers. */
+/** A version that a later edit has already replaced takes the orphans of the rules that this edit has left alone. */
 export function inheritanceOf(planned: PlannedGroup, orphans: readonly Orphan[]): Inheritance {
+  const isOwn = ({ planned: { id }, alerting, rule: { text } }: Heir): boolean =>
+    groupNameOf(id) === groupNameOf(planned.id) &&
+    planned.rules.some(({ rule }) => rule.alerting?.key === alerting.key && rule.text === text);
   const isTaken = (orphan: Orphan): orphan is Inheritance['taken'][number] =>
-    orphan.successor?.planned.id === planned.id;
+    orphan.successor !== undefined && isOwn(orphan.successor);
   const own = new Heirs([planned]);
   const isOffered = (orphan: Orphan): boolean => !isIn(planned, orphan.place) && own.of(orphan).length > 0;
   return {

@@ -30,10 +30,13 @@ export async function lookForHeirs(source: AlertsSource): Promise<boolean> {
   for (const planned of handovers.awaited) {
     const partition = primaryPartitionOf(planned, await log.partitions(topic));
     const checkpoint = await readCheckpoint(log, { topic, partition, signal });
-    const tickMs = checkpoint.positions.get(planned.id)?.atMs;
-    if (tickMs === undefined || tickMs === handovers.lastTickOf(planned)) continue;
-    const found = await readSnapshots(source, partition, checkpoint, (name) => name === groupNameOf(planned.id));
-    handovers.noteTick(planned, tickMs, found);
+    const name = groupNameOf(planned.id);
+    const own = checkpoint.positions.get(planned.id);
+    const tickMs = (own ?? [...checkpoint.positions].find(([id]) => groupNameOf(id) === name)?.[1])?.atMs;
+    const tick = tickMs === undefined ? undefined : { tickMs, isEarlier: own === undefined };
+    if (tick === undefined || handovers.knows(planned, tick)) continue;
+    const found = await readSnapshots(source, partition, checkpoint, (other) => other === name);
+    handovers.noteTick(planned, tick, found);
     hasNews = true;
   }
   return hasNews;
