@@ -94,7 +94,7 @@ export class GroupState {
     this.#merger.restore(this.#byLane(own));
     for (const [lane, elements] of this.#byLane(ofEarlierVersions)) {
       const series = elements.map(({ labels }) => labels);
-      this.continueLane(lane, series);
+      this.continueLane(lane, series, recordedTimeOf(this.#position, lane) === this.#position.atMs);
     }
   }
 
@@ -131,10 +131,8 @@ export class GroupState {
    * Takes over the series of an earlier version that have had no result here yet, because their lane is behind or their
    * rule waits for a fill. Returns the others.
    */
-  continueLane(lane: Lane, series: readonly (readonly Label[])[]): readonly (readonly Label[])[] {
-    const { rules } = this.planned;
-    const isBehind = recordedTimeOf(this.#position, lane) !== this.#position.atMs;
-    return this.#merger.takeOver(lane, series, isBehind ? rules : [...this.fills.keys()]);
+  continueLane(lane: Lane, series: readonly (readonly Label[])[], isRecorded: boolean): readonly (readonly Label[])[] {
+    return this.#merger.takeOver(lane, series, isRecorded ? [...this.fills.keys()] : this.planned.rules);
   }
 
   /** Leaves out the samples that an earlier version has recorded already. */

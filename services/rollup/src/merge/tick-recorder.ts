@@ -122,6 +122,7 @@ export class TickRecorder {
     const isNew = group.isNew(evaluation);
     const isAhead = group.isAhead(timeMs) && timeMs >= evaluation.position.atMs;
     group.duplicates.note(planned, evaluation);
+    const before = group.position;
     const outcomes = group.evaluate(evaluation, group.isPrimary ? history.current : undefined);
     if (!isNew) return;
     for (const outcome of outcomes) this.#writeLane(group, outcome, evaluation);
@@ -130,7 +131,7 @@ export class TickRecorder {
     results.note(planned, evaluation, outcomes, now());
     if (isEvaluation(planned, timeMs)) this.#count(planned, timeMs, outcomes, isAhead);
     const hadOlder = versions.olderThan(group).length > 0;
-    for (const { writer, lane, markers } of versions.replaceOlder({ group, output: outcomes }, timeMs, stopped))
+    for (const { writer, lane, markers } of versions.replaceOlder({ group, output: outcomes, before }, timeMs, stopped))
       this.#write(writer, lane, markers);
     if (hadOlder) this.resolveAlertsOfGone();
   }

@@ -2,7 +2,7 @@ import type { Label } from '@tandem/prometheus/series';
 import { seriesKey } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { isFor, isRecordedAs, lastEvaluation, type PlannedGroup, type PlannedRule } from '@tandem/rules/groups';
-import { type Lane, recordedTimeOf, tenantOf } from '@tandem/rules/lanes';
+import { type Lane, type Position, recordedTimeOf, tenantOf } from '@tandem/rules/lanes';
 import type { LaneOutcome } from '@tandem/rules/merge';
 import { entryOf, groupBy } from '@tandem/runtime/maps';
 
@@ -25,6 +25,8 @@ export interface Successor {
   readonly group: GroupState;
   /** Its output at the switch, which gets no markers. */
   readonly output: readonly LaneOutcome[];
+  /** Where the group stood before that. */
+  readonly before: Position | undefined;
 }
 
 /**
@@ -52,7 +54,7 @@ export function* retireSeries(
   const movedOf = new Map<string, readonly PlannedRule[]>();
   for (const { lane, ended: last } of lanes) {
     const tenant = tenantOf(lane);
-    const timeMs = endOfLane(lane, endMs, successor.group);
+    const { timeMs, isRecorded } = endOfLane(lane, endMs, successor);
     const own = successor.output.filter((each) => each.lane === lane || [lane, each.lane].includes(tenant));
     const continued = own.flatMap((outcome) => (outcome.tenant === tenant ? outcome.elements : []));
     const continuedKeys = new Set(continued.map(({ labels }) => seriesKey(labels)));
@@ -67,7 +69,7 @@ export function* retireSeries(
     );
     const running = last.filter((labels) => !endedKeys.has(seriesKey(labels)));
     const stale = successor.group
-      .continueLane(lane, running)
+      .continueLane(lane, running, isRecorded)
       .filter((labels) => !continuedKeys.has(seriesKey(labels)) && !successor.group.inherits(labels))
       .filter((labels) => !moved.some(({ rule }) => isRecordedAs(rule, labels)));
     const byEnd = groupBy(stale.filter(mayContinue), (labels) => endOf({ tenant, labels, dueMs: timeMs, intervalMs }));
@@ -89,9 +91,15 @@ function isAmong(rules: readonly PlannedRule[], { rule: { record, text } }: Plan
   return rules.some(({ rule }) => rule.record === record && rule.text === text);
 }
 
-/** The old version's results end earlier in a lane that is behind. */
-function endOfLane(lane: Lane, endMs: number, { planned, recorded }: GroupState): number {
-  if (recorded === undefined) return endMs;
-  const lastMs = recordedTimeOf(recorded, lane);
-  return lastMs === recorded.atMs ? endMs : lastEvaluation(planned.group, lastMs) + planned.group.intervalMs;
+/** The old version's results end earlier in a lane that is behind. Its successor may have recorded that evaluation. */
+function endOfLane(
+  lane: Lane,
+  endMs: number,
+  { group: { planned, recorded }, before }: Successor,
+): { readonly timeMs: number; readonly isRecorded: boolean } {
+  const lastMs = recorded && recordedTimeOf(recorded, lane);
+  if (lastMs === undefined || lastMs === recorded?.atMs) return { timeMs: endMs, isRecorded: true };
+  const evaluatedMs = lastEvaluation(planned.group, lastMs);
+  const isRecorded = before !== undefined && recordedTimeOf(before, lane) < evaluatedMs;
+  return { timeMs: isRecorded ? evaluatedMs : evaluatedMs + planned.group.intervalMs, isRecorded };
 }
