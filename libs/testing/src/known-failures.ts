@@ -105,36 +105,10 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
   },
   {
     test: 'differential',
-    seed: 100_303,
-    subject: 'merge',
-    what: "A pair stops, and its standby's last scrape comes out over five minutes later. Only then do its alerts change.",
-    violations: [
-      'Own west resolves at 594 s, and at 255 s in Prometheus',
-      'OwnPast west resolves at 594 s, and at 255 s in Prometheus',
-    ],
-  },
-  {
-    test: 'differential',
-    seed: 101_022,
+    seed: 101_200,
     subject: 'alerting rules',
-    what: "Pages come late while a pair's lag grows to 96 s, and a retired agent's alert ends late after a rename.",
-    violations: [
-      'Own east resolves at 195 s, and at 135 s in Prometheus',
-      'Own east resolves at 255 s only in Prometheus',
-      'Own east resolves at 483 s only in Tandem',
-      'Own edge resolves at 573 s, and at 405 s in Prometheus',
-      'OwnPast east resolves at 195 s, and at 135 s in Prometheus',
-      'OwnPast east fires at 285 s, and at 195 s in Prometheus',
-      'OwnPast east resolves at 255 s only in Prometheus',
-      'OwnPast east resolves at 483 s only in Tandem',
-    ],
-  },
-  {
-    test: 'differential',
-    seed: 101_036,
-    subject: 'alerting rules',
-    what: 'An alert that begins while an agent is cut off, and ends 16 s after its backlog, is never sent.',
-    violations: ['Each edge resolves at 375 s only in Prometheus'],
+    what: 'A restart changes a recording rule between two sources of one tick. An alert in another group reads it one tick late.',
+    violations: ['FromPast fires at 477 s, and at 450 s in Prometheus'],
   },
 ];
 

@@ -118,7 +118,9 @@ export class LaneClocks implements Clocks {
       // Other senders may have series of many clusters, or share one.
       if (!sender.hasClock || sender.name.cluster !== clusterOf(lane))
         return this.#ofAll([sender], ownGroups, isUrgent);
-      return sender.isGone(this.#watermarkMs, waiting.stopMs) ? [] : this.#ofPair(sender, ownGroups, isUrgent);
+      // The watermark waits for backlogs, and stands still in an idle partition. A retired cluster will send none.
+      const nowMs = sender.standing === 'retired' ? Math.max(this.#atMs, this.#watermarkMs) : this.#watermarkMs;
+      return sender.isGone(nowMs, waiting.stopMs) ? [] : this.#ofPair(sender, ownGroups, isUrgent);
     });
     // The bound is for a cluster that sends, but never catches up. Memory and restarts grow with its lag.
     return times.length === 0 ? undefined : Math.max(Math.min(...times), this.#watermarkMs - 2 * waiting.stopMs);
@@ -138,8 +140,9 @@ export class LaneClocks implements Clocks {
     const { isEarly, alertDelayMs } = this.#present.waiting;
     const exactMs = isEarly ? Math.min(sender.completeMs(this.#atMs), sender.nextMsOf(groups)) : -Infinity;
     const latestMs = isUrgent ? sender.deadlineMs(this.#atMs, alertDelayMs) : -Infinity;
+    const shownMs = isUrgent && isEarly ? Math.min(sender.backlogReachedMs, sender.nextMsOf(groups)) : -Infinity;
     const awaitedMs = sender.isResuming(this.#present.senders.horizonMs) ? sender.nextMsOf(groups) : Infinity;
-    return Math.max(sender.watermarkMs, exactMs - 1, Math.min(latestMs, awaitedMs) - 1);
+    return Math.max(sender.watermarkMs, exactMs - 1, shownMs - 1, Math.min(latestMs, awaitedMs) - 1);
   }
 
   /** The clock of several senders, which goes on without one that is silent or far behind. */

@@ -5,7 +5,7 @@ import { type Delivery, hasSamples, MARGIN_MS, type SampleDelivery, USUAL_DELAY_
 import { LeafSelections } from './leaf-selections.ts';
 import { RecentTiming } from './recent-timing.ts';
 import { REFILL_MS, ScrapeGaps } from './scrape-gaps.ts';
-import { flowAfter, heardAfter, LIVE, NEVER_HEARD, resumesQueue, type Standing } from './sender-states.ts';
+import { flowAfter, hasCaughtUp, heardAfter, LIVE, NEVER_HEARD, resumesQueue, type Standing } from './sender-states.ts';
 import type { Selection } from './series-pace.ts';
 
 /** The origin of samples. Senders that are neither a pair nor a single agent have the empty string as their cluster. */
@@ -83,6 +83,16 @@ export class SenderClock {
     return this.#flow.state === 'behind' ? this.#flow.sinceMs : Infinity;
   }
 
+  /**
+   * How far the slowest queue of its backlog has come, or −∞ if it has none. Dedup allows for slow scrapes, which the
+   * pace of their series announces too, so only the first sample of a series can still come before this time.
+   */
+  get backlogReachedMs(): number {
+    return this.#flow.state === 'behind'
+      ? Math.min(this.heldFromMs, this.#flow.completeMs + USUAL_DELAY_MS)
+      : -Infinity;
+  }
+
   /** Its newest timestamp, but no later than the arrival. */
   get newestMs(): number {
     return this.#heard.newestMs;
@@ -124,6 +134,19 @@ export class SenderClock {
     if (this.hasBacklog) this.#backlogAtMs = receivedAtMs;
     this.#learnTiming(delivery);
     this.#heard = heardAfter(this.#heard, delivery);
+  }
+
+  /**
+   * Ends a backlog that has reached the present. Dedup says so only with the next record, which may be an interval away.
+   *
+   * @param quietMs for how long Tandem has been listening without hearing more
+   * @returns whether it has ended one
+   */
+  catchUp(quietMs: number): boolean {
+    if (!hasCaughtUp(this.#flow, this.#heard, quietMs) || this.heldFromMs !== Infinity) return false;
+    this.#flow = LIVE;
+    this.#heard = { ...this.#heard, liveMs: this.newestMs };
+    return true;
   }
 
   /** The delay of a backlog says nothing about later samples. Nor does its step, or the one over a rare gap. */

@@ -1,6 +1,6 @@
 // The states of a sender, and what a record makes of them. Times are Unix ms.
 
-import type { Delivery, SampleDelivery } from './delivery.ts';
+import { type Delivery, type SampleDelivery, USUAL_DELAY_MS } from './delivery.ts';
 
 /** What dedup's clock says about a sender. */
 export type Flow =
@@ -62,6 +62,14 @@ export function heardAfter(heard: Heard, delivery: SampleDelivery): Heard {
     last: delivery,
     beforeLast: heard.last,
   };
+}
+
+/** Each of Prometheus' queues has tried again after this time. */
+const RETRY_MS = 6000;
+
+/** Checks whether the newest sample of a backlog has come on time, and no other queue has sent more since. */
+export function hasCaughtUp(flow: Flow, { atMs, newestMs }: Heard, quietMs: number): boolean {
+  return flow.state === 'behind' && atMs - newestMs <= USUAL_DELAY_MS && quietMs >= RETRY_MS;
 }
 
 /**

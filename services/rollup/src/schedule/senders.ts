@@ -20,6 +20,8 @@ const LONGEST_LAG_MS = 600_000;
 export class Senders {
   readonly #byKey = new Map<string, SenderClock>();
   readonly #byTenant = new Map<string, readonly SenderClock[]>();
+  /** The senders that had a backlog when the horizon last moved. */
+  readonly #behind = new Set<SenderClock>();
   readonly #paces = new WeakMap<TenantSeries, SeriesPace>();
   /** Everything that had arrived by this time has been read, Unix ms. */
   horizonMs = -Infinity;
@@ -73,6 +75,7 @@ export class Senders {
     }
     this.#surveyedMs = undefined;
     sender.note(delivery);
+    if (sender.hasBacklog) this.#behind.add(sender);
     if (hasSamples(delivery) && this.#hasCaughtUp(sender, delivery)) sender.owesOutage = false;
     return sender;
   }
@@ -133,6 +136,10 @@ export class Senders {
       for (const sender of this.#byKey.values()) sender.owesOutage ||= !sender.hasBacklog && !sender.isBehind(lastMs);
     }
     this.horizonMs = Math.max(this.horizonMs, horizonMs);
+    for (const sender of this.#behind) {
+      if (sender.catchUp(this.horizonMs - Math.max(sender.heardAtMs, this.resumedMs))) this.#surveyedMs = undefined;
+      if (!sender.hasBacklog) this.#behind.delete(sender);
+    }
   }
 
   /**
@@ -178,6 +185,7 @@ export class Senders {
       const { tenant } = sender.name;
       const others = this.#byTenant.get(tenant)?.filter((other) => other !== sender) ?? [];
       this.#byKey.delete(key);
+      this.#behind.delete(sender);
       if (others.length === 0) this.#byTenant.delete(tenant);
       else this.#byTenant.set(tenant, others);
     }
@@ -188,7 +196,9 @@ export class Senders {
   isPrompt(senders: readonly SenderClock[], group: PlannedGroup, timeMs: number, nowMs: number): boolean {
     if (timeMs < this.resumedMs || nowMs > this.horizonMs + USUAL_DELAY_MS) return false;
     const isLate = (sender: SenderClock): boolean => sender.hadBacklogAfter(timeMs) || sender.delayMs > TRAIL_MS;
-    return !senders.some((sender) => isLate(sender) && sender.readBy(group).length > 0);
+    // An agent's series may be in another partition. This one waits for it too, and may be the last to go on.
+    const isRead = (sender: SenderClock): boolean => sender.kind === 'agent' || sender.readBy(group).length > 0;
+    return !senders.some((sender) => isLate(sender) && isRead(sender));
   }
 
   /** Brings every sender's own watermark, and the time of its next selected samples, up to date. */

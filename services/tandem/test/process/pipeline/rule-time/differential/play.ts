@@ -2,13 +2,11 @@
 import { basename, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 
-import type { LogRecord } from '@tandem/log';
-import { HEADER } from '@tandem/records';
 import { Random, tempDir } from '@tandem/testing';
 
 import { Agents, homeOf } from '../agents.ts';
 import { Pager, type Post } from '../pager.ts';
-import { requestsOf, START_MS } from '../senders.ts';
+import { requestsOf } from '../senders.ts';
 import { type Points, Stage } from '../stage.ts';
 import { askPrometheus } from './oracle.ts';
 import { pathOf } from './primaries.ts';
@@ -21,7 +19,6 @@ import {
   type Cluster,
   clustersOf,
   END,
-  hasStopped,
   queuesOf,
   RETIRED_AFTER,
   RETIRED_AGAIN_AFTER,
@@ -93,29 +90,18 @@ export async function play(seed: number): Promise<DifferentialRun> {
   };
   let recorded: SeriesByName = new Map();
   let raw: SeriesByName = new Map();
-  let inTime: SeriesByName = new Map();
   write(FIRST_FILE);
   const passAndRead = async (): Promise<void> => {
     await stage.passTo(END, STEP, act);
     recorded = await stage.read('rollups');
     raw = await stage.read('deduped');
-    inTime = await stage.read('deduped', (record) => !isFromDeadStandby(record, clusters));
   };
   await withVirtualTimers(() => stage.run(passAndRead));
   await folder.remove();
-  inTime = withoutLongBacklogs(inTime, clusters);
+  const inTime = withoutLongBacklogs(raw, clusters);
   const expected = await askPrometheus(raw);
   const expectedInTime = isDeepStrictEqual(inTime, raw) ? expected : await askPrometheus(inTime);
   return { clusters, site, edits, pages: pager.pages, recorded, expected, expectedInTime };
-}
-
-/** When both replicas die, dedup passes on the standby's last scrape minutes later, and no rule waits for that. */
-function isFromDeadStandby({ headers, timestampMs }: LogRecord, clusters: readonly Cluster[]): boolean {
-  const cluster = clusters.find(({ name }) => name === headers[HEADER.cluster]);
-  if (cluster === undefined || !hasStopped(cluster)) return false;
-  const receivedAtMs = Number(headers[HEADER.receivedAtMs]);
-  const isLast = receivedAtMs >= START_MS + (cluster.from - INTERVAL) * 1000;
-  return isLast && timestampMs - receivedAtMs > PATIENCE * 1000;
 }
 
 /** Leaves out what a cluster has scraped while it was cut off for longer than rules wait. */
