@@ -47,12 +47,6 @@ export class SendingPair {
       const timestampMs = startMs + elapsedMs;
       await delay(Math.max(0, timestampMs - Date.now()));
 
-      const flood = floods[target % floods.length];
-      const live = this.#batchesAt(elapsedMs);
-      const batches = Math.max(live, this.#batchesAt(elapsedMs - INTERVAL_MS));
-      for (let batch = target; flood !== undefined && batch < batches; batch += TARGETS)
-        await this.#send(flood.of(target, batch, batch < live ? 1 : 'stale', timestampMs));
-
       const series = steadySeries(target, elapsedMs / 1000);
       if (target === 0 && tenant !== LOUD) {
         // Every round begins a page, which names the time of its cause.
@@ -60,7 +54,14 @@ export class SendingPair {
         const probe = { __name__: 'probe_failed', job: 'apiserver', instance: '0000' };
         series.unshift([{ ...probe, since: String(since) }, 1]);
       }
-      await this.#send(requestOf(series, external, timestampMs));
+      // Prometheus writes the samples of a scrape first, then its stale markers, and its `up` last.
+      await this.#send(requestOf(series.slice(0, -1), external, timestampMs));
+      const flood = floods[target % floods.length];
+      const live = this.#batchesAt(elapsedMs);
+      const batches = Math.max(live, this.#batchesAt(elapsedMs - INTERVAL_MS));
+      for (let batch = target; flood !== undefined && batch < batches; batch += TARGETS)
+        await this.#send(flood.of(target, batch, batch < live ? 1 : 'stale', timestampMs));
+      await this.#send(requestOf(series.slice(-1), external, timestampMs));
     }
   }
 
