@@ -113,6 +113,20 @@ test('a rule for each cluster fails in the exploding one alone, is named, and re
   await untilPasses('the memory to come back', () => expect(budget.usedBytes).toBeLessThan(BUDGET_BYTES / 10));
 });
 
+test('the stale markers that end an explosion do not make a rule give way once more', async () => {
+  await start({ paths: BY_PATH }, true);
+  await send(0, 3);
+  await send(4, 5, 4 * ORDERS);
+  await send(6, 6);
+  const ids = Array.from({ length: 4 * ORDERS }, (_, id) => `/orders/4-${id}`);
+  const marker = { timestampMs: START_MS + 6 * MINUTE + 1000, value: NaN, stale: true };
+  const ended = seriesOf('shop', ids, 6).map(({ labels }) => ({ labels, samples: [marker] }));
+  for (const pipeline of [limited, oracle]) await pipeline.write(0, ended, 'anonymous', 'shop');
+  await send(7, 13);
+  expectNothingWrong();
+  expect(gapsIn(/shop/u)).toEqual([4, 5, 6, 7]);
+});
+
 test('a merge stage of 0.5.0, which knows losses but no marks, is told of a loss in that cluster', async () => {
   await start({ paths: BY_PATH }, true);
   await send(0, 3);

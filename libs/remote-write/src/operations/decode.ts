@@ -90,9 +90,10 @@ function decodeHistogramTimes(walker: Walker): number[] {
 export interface SampleReader {
   /**
    * Returns an ID for the series, or a negative number to skip it. `high` and `low` are the signed halves of its
-   * fingerprint. `labels` decodes lazily and is only valid during the call.
+   * fingerprint. `labels` decodes lazily, and `hasEnded` tells whether it has nothing but a stale marker. Both are
+   * only valid during the call.
    */
-  series(high: number, low: number, labels: () => readonly Label[]): number;
+  series(high: number, low: number, labels: () => readonly Label[], hasEnded: () => boolean): number;
   sample(series: number, timestampMs: number, value: number): void;
   /** Receives the stale markers of both floats and native histograms. */
   stale(series: number, timestampMs: number): void;
@@ -111,9 +112,13 @@ export function readSamples(protocol: Protocol, data: Uint8Array, reader: Sample
     const { view } = walker.cursor;
     const shared = new LabelReader(walker.cursor.data);
     const readLabels = (): readonly Label[] => decodeLabels(walker, shared);
+    const hasEnded = (): boolean => {
+      item.moveTo(0);
+      return walker.series.items.length === 1 && item.stale;
+    };
     while (walker.next()) {
       const { items, high, low } = walker.series;
-      const series = reader.series(high, low, readLabels);
+      const series = reader.series(high, low, readLabels, hasEnded);
       if (series < 0) continue;
       for (let index = 0; index < items.length; index++) {
         const timestampMs = items.time(index);

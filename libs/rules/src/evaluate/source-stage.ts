@@ -199,12 +199,16 @@ export class SourceStage {
     return this.#shareOf[series]?.cluster ?? '';
   }
 
-  /** Returns a series' id or {@link UNSELECTED}, or `undefined` if it must be {@link open opened} first. */
-  find(high: number, low: number): number | undefined {
+  /**
+   * Returns a series' id or {@link UNSELECTED}, or `undefined` if it must be {@link open opened} first.
+   *
+   * @param hasEnded whether it brings only a stale marker. Those that end an explosion must not fill a leaf once more.
+   */
+  find(high: number, low: number, hasEnded?: () => boolean): number | undefined {
     const series = this.#ids.get(high, low);
-    if (series === undefined) return undefined;
+    if (series === undefined) return !this.shortages.isEmpty && hasEnded?.() === true ? UNSELECTED : undefined;
     if (series < 0) return UNSELECTED;
-    return this.#lists.isOffered(series) ? undefined : series;
+    return this.#lists.isOffered(series) && hasEnded?.() !== true ? undefined : series;
   }
 
   /**

@@ -114,7 +114,7 @@ export class PastSamples {
         const reader = readerInto(stage, { cluster: pair?.cluster ?? '', unreadable: () => undefined });
         const isIn = (timeMs: number): boolean => timeMs > fromMs && timeMs <= toMs;
         return {
-          series: (high, low, labels) => reader.series(high, low, labels),
+          series: (...identity) => reader.series(...identity),
           sample: (series, timeMs, value) => {
             if (isIn(timeMs)) reader.sample(series, timeMs, value);
           },

@@ -20,8 +20,8 @@ export function readerInto(
 ): SampleReader {
   const report = onSample ?? (() => undefined);
   return {
-    series: (high, low, labels) =>
-      stage.find(high, low) ?? stage.open(high, low, sortedLabels(labels()), cluster, sender),
+    series: (high, low, labels, hasEnded) =>
+      stage.find(high, low, hasEnded) ?? stage.open(high, low, sortedLabels(labels()), cluster, sender),
     sample: (series, timeMs, value) => report(stage.add(series, timeMs, value), series, timeMs),
     stale: (series, timeMs) => report(stage.addStaleMarker(series, timeMs), series, timeMs),
     histogram: (series, timeMs, message) => {

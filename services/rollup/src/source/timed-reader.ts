@@ -74,8 +74,8 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
     },
   });
   return {
-    series: (high, low, labels) => {
-      const series = reader.series(high, low, labels);
+    series: (high, low, labels, hasEnded) => {
+      const series = reader.series(high, low, labels, hasEnded);
       if (series === UNSELECTED) return series;
       if (pace.senderOf(series, low) !== sender) takeUp(series, low);
       if (pace.lacksFamily(series)) pace.place(series, cluster, sortedLabels(labels()));

@@ -53,8 +53,8 @@ export class Suppliers {
     };
     return {
       ...reader,
-      series: (high, low, labels) => {
-        const id = reader.series(high, low, labels);
+      series: (high, low, labels, hasEnded) => {
+        const id = reader.series(high, low, labels, hasEnded);
         const own = id < 0 ? undefined : labels();
         current = own && agreesWith(own, this.#about) ? own : undefined;
         return id;
