@@ -298,13 +298,10 @@ export class Stage {
   }
 
   /** Returns the series of a topic by their label values, which are joined by spaces. */
-  async read(
-    id: 'deduped' | 'rollups',
-    isWanted: (record: LogRecord) => boolean = () => true,
-  ): Promise<ReadonlyMap<string, Points>> {
+  async read(id: 'deduped' | 'rollups'): Promise<ReadonlyMap<string, Points>> {
     const all = new Map<string, Points>();
     for await (const record of this.#records(id))
-      if (record.value !== null && isBody(record.headers) && isWanted(record)) addBody(all, record.value);
+      if (record.value !== null && isBody(record.headers)) addBody(all, record.value);
     return all;
   }
 
