@@ -5,6 +5,7 @@ import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 /** The heap's limit includes the young generation, which holds no lasting state. */
 const YOUNG_BYTES = 48 * 1_048_576;
 const NEAR_SHARE = 0.8;
+const TIGHT_SHARE = 0.9;
 
 /** Returns the limit of a heap's old generation. */
 export function oldHeapBytes(): number {
@@ -33,6 +34,11 @@ export function nearLimitCheck(): () => boolean {
 /** Returns how much more the process can take before it is near the container's limit. */
 export function spareBytes(): number {
   return containerBytes() * NEAR_SHARE - residentBytes();
+}
+
+/** Whether the process is about to be killed, whatever the budget's estimate says. */
+export function isMemoryTight(): boolean {
+  return residentBytes() > containerBytes() * TIGHT_SHARE;
 }
 
 /** Linux tells the pages of files apart, which it would drop before it killed the process. */

@@ -4,6 +4,8 @@ import { MemoryLedger } from './memory-ledger.ts';
 const RETURN_SHARE = 0.8;
 /** If memory runs out even with a sixteenth of the budget, the cause lies outside it. */
 const MAX_HALVINGS = 4;
+/** The share of the budget that is left while memory is tight. */
+const TIGHT_SHARE = 0.75;
 /** Holders may keep these shares, or memory that cannot give way would push out even the smallest consumers. */
 const KEPT_SHARE = { each: 1 / 8, all: 1 / 2 };
 
@@ -43,7 +45,12 @@ export class MemoryBudget {
   }
 
   get limitBytes(): number {
-    return this.fullBytes / 2 ** this.#ledger.halvings;
+    return (this.fullBytes / 2 ** this.#ledger.halvings) * (this.#ledger.isTight ? TIGHT_SHARE : 1);
+  }
+
+  /** Tells all threads whether garbage and requests have taken more than their part of the container. */
+  noteTight(isTight: boolean): void {
+    this.#ledger.isTight = isTight;
   }
 
   /** How often the budget of all threads is halved, because memory has run out in spite of it. */

@@ -3,29 +3,43 @@ const MAX_THREADS = 256;
 const COLUMNS = { owner: 0, total: 1, largest: 2 };
 const WIDTH = 3;
 const KIB = 1024;
+/** These cells come before the rows. */
+const COMMON = { halvings: 0, isTight: 1 };
+const COMMON_CELLS = 2;
 
 /** What each thread holds, in memory that they all share. A busy thread thus never keeps another from deciding. */
 export class MemoryLedger {
   readonly buffer: SharedArrayBuffer;
-  readonly #halvings: Int32Array;
+  readonly #common: Int32Array;
   readonly #cells: Int32Array;
   readonly #row: number;
 
-  constructor(buffer = new SharedArrayBuffer((1 + MAX_THREADS * WIDTH) * Int32Array.BYTES_PER_ELEMENT), threadId = 0) {
+  constructor(
+    buffer = new SharedArrayBuffer((COMMON_CELLS + MAX_THREADS * WIDTH) * Int32Array.BYTES_PER_ELEMENT),
+    threadId = 0,
+  ) {
     this.buffer = buffer;
-    this.#halvings = new Int32Array(buffer, 0, 1);
-    this.#cells = new Int32Array(buffer, Int32Array.BYTES_PER_ELEMENT);
+    this.#common = new Int32Array(buffer, 0, COMMON_CELLS);
+    this.#cells = new Int32Array(buffer, COMMON_CELLS * Int32Array.BYTES_PER_ELEMENT);
     let row = 0;
     while (Atomics.compareExchange(this.#cells, row + COLUMNS.owner, 0, threadId + 1) !== 0) row += WIDTH;
     this.#row = row;
   }
 
   get halvings(): number {
-    return Atomics.load(this.#halvings, 0);
+    return Atomics.load(this.#common, COMMON.halvings);
   }
 
   set halvings(count: number) {
-    Atomics.store(this.#halvings, 0, count);
+    Atomics.store(this.#common, COMMON.halvings, count);
+  }
+
+  get isTight(): boolean {
+    return Atomics.load(this.#common, COMMON.isTight) === 1;
+  }
+
+  set isTight(isTight: boolean) {
+    Atomics.store(this.#common, COMMON.isTight, Number(isTight));
   }
 
   write(bytes: number, largestBytes: number): void {

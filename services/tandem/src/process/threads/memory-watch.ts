@@ -30,6 +30,7 @@ interface MemoryWatchOptions {
   /** The services of the process. Others may share the folder. */
   readonly services: readonly string[];
   readonly isNearLimit: () => boolean;
+  readonly isTight: () => boolean;
   readonly logger: Logger;
   readonly metrics: Pick<Metrics, 'instruments' | 'beforeRead'>;
   readonly clock: Clock;
@@ -79,7 +80,8 @@ export class MemoryWatch implements Component {
   }
 
   #look(): void {
-    const { budget, clock, isNearLimit } = this.#options;
+    const { budget, clock, isNearLimit, isTight } = this.#options;
+    budget.noteTight(isTight());
     const isOver = budget.halvings === this.#halved.times && clock.now() - this.#halved.atMs >= HALVED_MS;
     if (isOver && budget.halvings > 0) budget.halvings--;
     if (budget.halvings !== this.#halved.times) this.#halved = { times: budget.halvings, atMs: clock.now() };

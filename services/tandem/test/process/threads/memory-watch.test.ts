@@ -15,7 +15,7 @@ afterEach(() => dir.remove());
 async function start(limitBytes = 1000) {
   const budget = new MemoryBudget(limitBytes);
   const warnings: string[] = [];
-  const state = { nowMs: 0, isNear: false, look: (): void => undefined };
+  const state = { nowMs: 0, isNear: false, isTight: false, look: (): void => undefined };
   const schedule = (look: () => void): (() => void) => {
     state.look = look;
     return () => undefined;
@@ -25,6 +25,7 @@ async function start(limitBytes = 1000) {
     folder: dir.path,
     services: ['rollup'],
     isNearLimit: () => state.isNear,
+    isTight: () => state.isTight,
     logger: { ...NO_LOGGER, warn: (_fields, message) => void warnings.push(message) },
     metrics: createMetrics({ version: 'test', processMetrics: false }),
     clock: { now: () => state.nowMs, schedule },
@@ -43,6 +44,17 @@ test('each death near the limit halves the budget of the next start, and each ca
     return budget.limitBytes;
   });
   expect(limits).toEqual([250, 500, 500, 1000, 1000]);
+});
+
+test('a consumer that fills the budget gives way while the process is about to be killed', async () => {
+  const { budget, look } = await start(1_000_000);
+  const account = budget.open();
+  account.hold(900_000, 900_000);
+  const answers = [false, true, false].map((isTight) => {
+    look({ isTight });
+    return account.mustGiveWay();
+  });
+  expect(answers).toEqual([false, true, false]);
 });
 
 test.each(['a stop', 'a recovery', 'a higher limit'])('the next start has its whole budget after %s', async (event) => {
