@@ -119,7 +119,8 @@ export class LaneClocks implements Clocks {
       if (!sender.hasClock || sender.name.cluster !== clusterOf(lane))
         return this.#ofAll([sender], ownGroups, isUrgent);
       // The watermark waits for backlogs, and stands still in an idle partition. A retired cluster will send none.
-      const nowMs = sender.standing === 'retired' ? Math.max(this.#atMs, this.#watermarkMs) : this.#watermarkMs;
+      const usualMs = sender.standing === 'retired' ? this.#atMs - waiting.watermarkDelayMs : -Infinity;
+      const nowMs = Math.max(usualMs, this.#watermarkMs);
       return sender.isGone(nowMs, waiting.stopMs) ? [] : this.#ofPair(sender, ownGroups, isUrgent);
     });
     // The bound is for a cluster that sends, but never catches up. Memory and restarts grow with its lag.
