@@ -110,6 +110,21 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     what: 'A restart changes a recording rule between two sources of one tick. An alert in another group reads it one tick late.',
     violations: ['FromPast fires at 477 s, and at 450 s in Prometheus'],
   },
+  {
+    test: 'differential',
+    seed: 102_048,
+    subject: 'recording rules',
+    what: "A new cluster's first scrape is still on its way at an evaluation, so its rules begin with the next one.",
+    violations: [
+      'OwnPast east-2 fires at 150 s only in Prometheus',
+      'OwnPast east-2 resolves at 165 s only in Prometheus',
+      'own_past east-2 at 150 s is lacking, and 150 in Prometheus',
+      'own_past east-2 at 165 s is 317, and 467 in Prometheus',
+      'own_past east-2 at 180 s is 664, and 814 in Prometheus',
+      'own_past east-2 at 195 s is 1041, and 1191 in Prometheus',
+      'own_sum east-2 at 150 s is lacking, and 150 in Prometheus',
+    ],
+  },
 ];
 
 export function knownFailuresOf(test: KnownFailure['test']): readonly KnownFailure[] {

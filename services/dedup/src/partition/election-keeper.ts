@@ -49,7 +49,7 @@ export interface ElectionFollower {
   forgotten(change: ClusterChange, epoch: number, why: Forgetting): void;
   /** Says why nobody misses a pair, if it is gone. */
   departureOf?(name: ClusterName, state: ClusterState, isSilent: boolean): Departure | undefined;
-  /** Runs when such a pair has been dismissed. */
+  /** Runs when such a pair has been dismissed, or one with guests has been retired. */
   left?(change: ClusterChange): void;
   /** The clusters of this partition that have no election. */
   readonly agents?: Pick<AgentKeeper, 'size' | 'look' | 'retire' | 'silences'>;
@@ -276,6 +276,8 @@ export class ElectionKeeper {
       command.kind === 'retire' ? this.#follower.agents?.retire(clusterId, heldMs, transaction) : undefined;
     // A name may be that of a pair and of an agent, of which only one is silent.
     const outcome = result.outcome === 'retired' ? result.outcome : (ofAgent ?? result.outcome);
+    // A name with recent guests keeps its election, but no further guest may come to tell the rules.
+    if (result.outcome === 'retired' && result.state !== undefined) this.#follower.left?.(change);
     this.apply(change, result);
     if (result.outcome === 'retired' && before !== undefined && result.state === undefined) {
       if (before.kind === 'elected') this.#vacate(change, before.epoch, before.replica);
