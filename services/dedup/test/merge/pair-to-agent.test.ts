@@ -30,11 +30,12 @@ async function timesOf(records: readonly TestRecord[]): Promise<readonly number[
   return emitted(storage).flatMap((sample) => (sample.startsWith('x@') ? Number(sample.slice(2)) : []));
 }
 
-// Longer pauses make the elected replica's end look usual, until the merge has forgotten them six minutes later.
+// Longer pauses make the elected replica's end look usual. That must not change when the merge forgets them, six
+// minutes later: a scrape that came out then would change alerts that are held.
 describe.each([
-  ['steady', []],
-  ['uneven', [100, 140]],
-])('after the death of an elected replica whose requests were %s', (_, delayed: readonly number[]) => {
+  ['steady', [], 206],
+  ['uneven', [100, 140], 200],
+])('after the death of an elected replica whose requests were %s', (_, delayed: readonly number[], last) => {
   const pair = [
     ...every(5, 0, 200).map((at) =>
       recordOf({ at: delayed.includes(at) ? at + 4 : at, replica: 'b', samples: [['x', at]] }),
@@ -47,7 +48,8 @@ describe.each([
     expect(times).toEqual(times.toSorted((a, b) => a - b));
   });
 
-  test('an agent with other series prevents no fill', async () => {
-    expect(await timesOf([...pair, ...every(5, 211, 250).map((at) => agentScrape(at, 'y'))])).toContain(206);
+  test(`beside an agent with other series, the last scrape is that of second ${last}`, async () => {
+    const times = await timesOf([...pair, ...every(5, 211, 250).map((at) => agentScrape(at, 'y'))]);
+    expect(times.at(-1)).toBe(last);
   });
 });
