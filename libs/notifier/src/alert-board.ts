@@ -118,7 +118,7 @@ export class AlertBoard {
         if (hasEnded && nowMs - newest.appendedAtMs > 2 * newest.intervalMs) {
           group.add({ ...newest, timeMs: newest.timeMs + 1, isFinal: true, rules: [], appendedAtMs: nowMs });
         }
-        if (isRemoved) group.handOver();
+        if (isRemoved && group.announced.size > 0) group.handOver(this.#removedLanesLike(newest));
         group.tick(nowMs, nowMs - RESOLVED_RETENTION_MS, LOOKBACK_MS + silence.hold);
         if (newest.rules.length > 0 && this.isStopped(group, nowMs))
           group.hold(nowMs, (key) => isConfigured(newest, key));
@@ -168,11 +168,16 @@ export class AlertBoard {
     return { ...snapshot, rules };
   }
 
+  /** Returns the lane of a snapshot in each group that is no longer configured. */
+  #removedLanesLike({ tenant, cluster }: Snapshot): readonly AnnouncedAlerts[] {
+    return [...this.#groups.values()]
+      .flatMap((lanes) => lanes.get(cluster) ?? [])
+      .filter(({ newest }) => newest.tenant === tenant && !this.#options.isConfigured(newest));
+  }
+
   /** One late evaluation does not tell a lag from a backlog, but those under a renamed group's old name do. */
   #paceOfNew(first: Stored): Pace {
-    for (const lanes of this.#groups.values()) {
-      const lane = lanes.get(first.cluster);
-      if (lane?.newest.tenant !== first.tenant || this.#options.isConfigured(lane.newest)) continue;
+    for (const lane of this.#removedLanesLike(first)) {
       const pace = lane.pace.continuedBy(first);
       if (pace !== undefined) return pace;
     }

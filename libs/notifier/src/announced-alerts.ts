@@ -145,10 +145,14 @@ export class AnnouncedAlerts {
     }
   }
 
-  /** Forgets the alerts of a removed group that another one has evaluated since, and may have resolved. */
-  handOver(): void {
+  /**
+   * Forgets the alerts of a removed group that another one has evaluated since, and may have resolved.
+   *
+   * @param removed the same lane in all removed groups. After two renames in a row, one of them has the alerts for a while.
+   */
+  handOver(removed: readonly AnnouncedAlerts[]): void {
     for (const [key, known] of this.announced) {
-      const later = this.#homesOf(known).filter(
+      const later = [...this.#homesOf(known), ...removed.map((lane) => ({ lane }))].filter(
         ({ lane }) => (lane?.present.timeMs ?? -Infinity) > this.#newest.timeMs,
       );
       if (known.endedAtMs === undefined) this.#leaveTo(later, key, known);
@@ -156,7 +160,7 @@ export class AnnouncedAlerts {
   }
 
   /** Forgets an alert if one of some groups goes on with it. */
-  #leaveTo(homes: readonly NewHome[], key: string, { alert }: Announced): void {
+  #leaveTo(homes: readonly Pick<NewHome, 'lane'>[], key: string, { alert }: Announced): void {
     if (!homes.some(({ lane }) => lane !== undefined && continues(lane.#shown.get(key)?.alert, alert))) return;
     this.announced.delete(key);
     this.#shown.delete(key);

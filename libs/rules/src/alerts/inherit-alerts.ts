@@ -1,7 +1,7 @@
 // Passes the alerts of rules that are edited or gone on to their heirs (see "Edits" in rollup's SPEC.md).
 import { groupBy } from '@tandem/runtime/maps';
 
-import { groupNameOf, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
+import { groupNameOf, type PlannedGroup, type PlannedRule, sharedNameOf } from '../plan/planned-group.ts';
 import { shortKeyOf } from '../plan/rule-reads.ts';
 import { type Alert, isActive, keyOf, type RuleAlerts, type Snapshot, stateOf } from './alert.ts';
 import { followRules, hashOf } from './follow-rules.ts';
@@ -44,7 +44,7 @@ export function orphansIn(snapshots: readonly Snapshot[], rules: readonly Planne
 /** A version that a later edit has already replaced takes the orphans of the rules that this edit has left alone. */
 export function inheritanceOf(planned: PlannedGroup, orphans: readonly Orphan[]): Inheritance {
   const isOwn = ({ planned: { id }, alerting, rule: { text } }: Heir): boolean =>
-    groupNameOf(id) === groupNameOf(planned.id) &&
+    groupNameOf(id) === sharedNameOf(planned) &&
     planned.rules.some(({ rule }) => rule.alerting?.key === alerting.key && rule.text === text);
   const isTaken = (orphan: Orphan): orphan is Inheritance['taken'][number] =>
     orphan.successor !== undefined && isOwn(orphan.successor);
