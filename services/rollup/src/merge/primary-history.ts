@@ -48,8 +48,8 @@ interface PrimaryHistoryOptions extends LogAccess {
 export class PrimaryHistory {
   readonly #options: PrimaryHistoryOptions;
   #history: RecordedHistory | undefined;
-  /** The time of the evaluation for which the history was read from the log. */
-  #readAtMs = -Infinity;
+  /** The time of the evaluation for which the history was read from the log, by the `primary` of its group. */
+  readonly #readAtMs = new Map<PlannedGroup['primary'], number>();
   #newestMs: number;
   /** The clusters that evaluations see at an earlier time. */
   readonly #missing = new Map<Lane, { readonly lastSeenMs: number; readonly untilMs: number }>();
@@ -80,10 +80,13 @@ export class PrimaryHistory {
     // Other groups have their own query offset, so their times must not move the history on. Without any history,
     // they let the parts of earlier rules expire.
     if (!isUsed && this.#options.groups.some(({ historyLeaves }) => historyLeaves.length > 0)) return;
-    // Until a new reader starts, other partitions may have recorded the series that it reads.
-    const isBehind = isFirst && isUsed && timeMs > this.#readAtMs;
-    if (this.#history === undefined || isBehind || this.#options.past.hasNewSteps)
+    // Until a new reader starts, other partitions may have recorded the series that it reads. A group has waited
+    // only for the earlier ticks of those that it shares a history with.
+    const isBehind = isFirst && isUsed && timeMs > (this.#readAtMs.get(planned.primary) ?? -Infinity);
+    if (this.#history === undefined || isBehind || this.#options.past.hasNewSteps) {
       this.#history = await this.#read(timeMs);
+      this.#readAtMs.set(planned.primary, timeMs);
+    }
     const { windows } = this.#history;
     windows.passTime(Math.max(timeMs, this.#newestMs));
     await this.#options.longWindows.prepare(windows, { leaves, timeMs, oldestMs: this.#oldestMs(timeMs) });
@@ -123,7 +126,6 @@ export class PrimaryHistory {
   async #read(timeMs: number): Promise<RecordedHistory> {
     const { log, settings, partition: own, groups, commit, signal } = this.#options;
     const history = this.#options.engine.newHistory(groups, this.#options.clusterLabels, this.#options.ended);
-    this.#readAtMs = timeMs;
     if (history.windows.reachMs === 0) return history;
     await commit();
     for (const step of this.#options.past.takeSteps(timeMs)) this.#load(history, step);

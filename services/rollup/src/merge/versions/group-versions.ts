@@ -152,7 +152,7 @@ export class GroupVersions {
   async takeOver(group: GroupState, first: CompleteEvaluation): Promise<void> {
     const { access, claim, rules, observer } = this.#context;
     const { planned } = group;
-    const earlier = await takeOver(planned, first.timeMs, {
+    const earlier = await takeOver(planned, first, {
       ...access,
       rules,
       partition: claim.partition,

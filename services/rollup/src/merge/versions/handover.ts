@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { lastEvaluation, lastTick, type PlannedGroup } from '@tandem/rules/groups';
-import type { Position } from '@tandem/rules/lanes';
+import { hasLanePerCluster, lastEvaluation, lastTick, type PlannedGroup } from '@tandem/rules/groups';
+import { type Lane, type Position, timeOf } from '@tandem/rules/lanes';
 
 import { readCheckpoints } from '../../checkpoint/read.ts';
 import type { LogAccess } from '../../settings.ts';
@@ -30,7 +30,7 @@ interface HandoverOptions extends LogAccess {
  */
 export async function takeOver(
   planned: PlannedGroup,
-  timeMs: number,
+  { timeMs, position: first }: { readonly timeMs: number; readonly position: Position },
   options: HandoverOptions,
 ): Promise<RecordedOutput | undefined> {
   const { log, settings, nameOf, signal, onLate } = options;
@@ -46,8 +46,14 @@ export async function takeOver(
       .filter(([other]) => other !== id && nameOf(other) === nameOf(id))
       .map(([, position]) => laneScheme.reachedMs(position));
   // An old version has ticks of its own, which are known unless a restart has replaced it.
-  const lacksTick = (group: PlannedGroup, [id, { atMs }]: readonly [string, Position]): boolean =>
-    atMs < lastTick(versions.find((old) => old.id === id) ?? group, timeMs - 1);
+  const lacksTick = (group: PlannedGroup, [id, { atMs, behind }]: readonly [string, Position]): boolean => {
+    const old = versions.find((version) => version.id === id) ?? group;
+    // A tenant's recording lane is not continued, so the history must have all that the old version records of it.
+    const lacksResults = ([lane, lastMs]: readonly [Lane, number]): boolean =>
+      lastMs < lastTick(old, Math.min(timeMs - 1, timeOf(first, lane)));
+    const isReloaded = old !== group && !hasLanePerCluster(group);
+    return atMs < lastTick(old, timeMs - 1) || (isReloaded && [...behind].some(lacksResults));
+  };
   // The progress can still list a version that a renamed one has replaced. That will have no further tick.
   const isBehindIn = (progress: ReadonlyMap<string, Position>, group: PlannedGroup): boolean => {
     const earlier = [...progress].filter(([id]) => nameOf(id) === nameOf(group.id));
