@@ -38,10 +38,10 @@ export class Summaries {
     return this.#byGroup.get(group)?.appendedAtMs ?? -Infinity;
   }
 
-  /** Checks whether a group's last summary has a firing alert, and is for a time or a later one. */
-  hasFiring(group: string, tenant: string, alertKey: string, fromMs: number): boolean {
+  /** Checks whether a group's last summary has a firing alert, and is for a later time than a lane's own snapshot. */
+  hasFiring(group: string, tenant: string, alertKey: string, afterMs: number): boolean {
     const last = this.#byGroup.get(group);
-    if (last === undefined || last.timeMs < fromMs) return false;
+    if (last === undefined || last.timeMs <= afterMs) return false;
     last.firing ??= this.#firingIn(last);
     return last.firing.has(`${tenant}\n${alertKey}`);
   }

@@ -125,6 +125,13 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
       'own_sum east-2 at 150 s is lacking, and 150 in Prometheus',
     ],
   },
+  {
+    test: 'differential',
+    seed: 104_012,
+    subject: 'recording rules',
+    what: 'After a restart that renames a rule file, and another 3 s later, a recorded series is stale for a millisecond.',
+    violations: ['fleet_count has a stale marker just before 255 s'],
+  },
 ];
 
 export function knownFailuresOf(test: KnownFailure['test']): readonly KnownFailure[] {

@@ -41,11 +41,10 @@ export function orphansIn(snapshots: readonly Snapshot[], rules: readonly Planne
   return orphans;
 }
 
-/** A version that a later edit has already replaced takes the orphans of the rules that this edit has left alone. */
+/** A version that a later edit has already replaced takes the orphans of the rules that keep their name and labels. */
 export function inheritanceOf(planned: PlannedGroup, orphans: readonly Orphan[]): Inheritance {
-  const isOwn = ({ planned: { id }, alerting, rule: { text } }: Heir): boolean =>
-    groupNameOf(id) === sharedNameOf(planned) &&
-    planned.rules.some(({ rule }) => rule.alerting?.key === alerting.key && rule.text === text);
+  const isOwn = ({ planned: { id }, alerting }: Heir): boolean =>
+    groupNameOf(id) === sharedNameOf(planned) && planned.rules.some(({ rule }) => rule.alerting?.key === alerting.key);
   const isTaken = (orphan: Orphan): orphan is Inheritance['taken'][number] =>
     orphan.successor !== undefined && isOwn(orphan.successor);
   const own = new Heirs([planned]);

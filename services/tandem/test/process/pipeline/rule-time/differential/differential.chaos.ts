@@ -11,7 +11,7 @@ import { FIRST_SITE_SEED, SITE_EVENTS } from './site.ts';
 const HARD_SEEDS = [
   1, 2, 7303, 7305, 7370, 7419, 7486, 7495, 100_120, 100_213, 100_224, 100_212, 100_235, 100_244, 100_261, 100_348,
   100_303, 101_000, 101_022, 101_036, 101_039, 101_080, 101_089, 101_110, 101_172, 101_245, 102_009, 102_069, 103_027,
-  103_040,
+  103_040, 104_017, 104_045,
 ];
 /** Seeds in a row take turns with the site's events, so each event has at least one. */
 const SITE_SEEDS = Array.from({ length: testRuns(SITE_EVENTS.length) }, (_, run) => FIRST_SITE_SEED + testSeed() + run);
