@@ -11,6 +11,7 @@ import {
   type Snapshot,
   SnapshotDecoder,
 } from '@tandem/rules/snapshots';
+import { groupBy } from '@tandem/runtime/maps';
 import { FEW_ALERTS_BYTES, type MemoryBudget } from '@tandem/runtime/memory';
 
 import { AnnouncedAlerts, type NewHomes, type Place, type Stored } from './announced-alerts.ts';
@@ -108,6 +109,7 @@ export class AlertBoard {
     const { settings, isConfigured } = this.#options;
     const startedAtMs = (this.#startedAtMs = Math.min(this.#startedAtMs, nowMs));
     const { outage_tolerance: toleranceMs, silent_cluster: silence } = settings().alerting;
+    let removed: ReadonlyMap<string, readonly AnnouncedAlerts[]> | undefined;
     for (const [id, lanes] of this.#groups) {
       for (const [cluster, group] of lanes) {
         const { newest } = group;
@@ -118,7 +120,7 @@ export class AlertBoard {
         if (hasEnded && nowMs - newest.appendedAtMs > 2 * newest.intervalMs) {
           group.add({ ...newest, timeMs: newest.timeMs + 1, isFinal: true, rules: [], appendedAtMs: nowMs });
         }
-        if (isRemoved && group.announced.size > 0) group.handOver(this.#removedLanesLike(newest));
+        if (isRemoved) group.handOver((removed ??= this.#removedLanes()).get(laneIdOf(newest)) ?? []);
         group.tick(nowMs, nowMs - RESOLVED_RETENTION_MS, LOOKBACK_MS + silence.hold);
         if (newest.rules.length > 0 && this.isStopped(group, nowMs))
           group.hold(nowMs, (key) => isConfigured(newest, key));
@@ -168,16 +170,17 @@ export class AlertBoard {
     return { ...snapshot, rules };
   }
 
-  /** Returns the lane of a snapshot in each group that is no longer configured. */
-  #removedLanesLike({ tenant, cluster }: Snapshot): readonly AnnouncedAlerts[] {
-    return [...this.#groups.values()]
-      .flatMap((lanes) => lanes.get(cluster) ?? [])
-      .filter(({ newest }) => newest.tenant === tenant && !this.#options.isConfigured(newest));
+  /** Returns the lanes of the groups that are no longer configured, by {@link laneIdOf}. */
+  #removedLanes(): ReadonlyMap<string, readonly AnnouncedAlerts[]> {
+    const removed = this.groups.filter(({ newest }) => !this.#options.isConfigured(newest));
+    return groupBy(removed, ({ newest }) => laneIdOf(newest));
   }
 
   /** One late evaluation does not tell a lag from a backlog, but those under a renamed group's old name do. */
   #paceOfNew(first: Stored): Pace {
-    for (const lane of this.#removedLanesLike(first)) {
+    for (const lanes of this.#groups.values()) {
+      const lane = lanes.get(first.cluster);
+      if (lane?.newest.tenant !== first.tenant || this.#options.isConfigured(lane.newest)) continue;
       const pace = lane.pace.continuedBy(first);
       if (pace !== undefined) return pace;
     }
@@ -211,4 +214,8 @@ export class AlertBoard {
 
 function idOf({ tenant, file, group }: Pick<Snapshot, 'tenant' | 'file' | 'group'>): string {
   return JSON.stringify([tenant, file, group]);
+}
+
+function laneIdOf({ tenant, cluster }: Pick<Snapshot, 'tenant' | 'cluster'>): string {
+  return JSON.stringify([tenant, cluster]);
 }
