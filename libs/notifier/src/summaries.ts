@@ -38,7 +38,10 @@ export class Summaries {
     return this.#byGroup.get(group)?.appendedAtMs ?? -Infinity;
   }
 
-  /** Checks whether a group's last summary has a firing alert, and is for a later time than a lane's own snapshot. */
+  /**
+   * Checks whether a group's last summary lists an alert as firing. The summary counts only if rollup wrote it for a
+   * time after `afterMs`, because it may have evaluated the alert's cluster for that same time after writing it.
+   */
   hasFiring(group: string, tenant: string, alertKey: string, afterMs: number): boolean {
     const last = this.#byGroup.get(group);
     if (last === undefined || last.timeMs <= afterMs) return false;

@@ -54,7 +54,7 @@ export class SendingPair {
         const probe = { __name__: 'probe_failed', job: 'apiserver', instance: '0000' };
         series.unshift([{ ...probe, since: String(since) }, 1]);
       }
-      // Prometheus writes the samples of a scrape first, then its stale markers, and its `up` last.
+      // The sender keeps Prometheus' order within a scrape: first the samples, then the stale markers, and last `up`.
       await this.#send(requestOf(series.slice(0, -1), external, timestampMs));
       const flood = floods[target % floods.length];
       const live = this.#batchesAt(elapsedMs);

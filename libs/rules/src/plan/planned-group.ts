@@ -90,7 +90,10 @@ export function hasRecordingRules({ rules }: PlannedGroup): boolean {
   return rules.some(({ rule }) => !isAlerting(rule));
 }
 
-/** Whether it has results that must wait for all samples. Any group may read the steps of its subqueries. */
+/**
+ * Whether rollup must wait for all samples before it stores a group's results. That also holds for a group of alerts
+ * with a subquery, because a recording rule in another group may have the same subquery and read its stored steps.
+ */
 export function hasExactResults(planned: PlannedGroup): boolean {
   return hasRecordingRules(planned) || planned.stepsMs.length > 0;
 }

@@ -4,7 +4,7 @@ import { MemoryLedger } from './memory-ledger.ts';
 const RETURN_SHARE = 0.8;
 /** If memory runs out even with a sixteenth of the budget, the cause lies outside it. */
 const MAX_HALVINGS = 4;
-/** The share of the budget that is left while memory is tight. */
+/** While the process uses over 90 % of its container's memory, its consumers get only this share of the budget. */
 const TIGHT_SHARE = 0.75;
 /** Holders may keep these shares, or memory that cannot give way would push out even the smallest consumers. */
 const KEPT_SHARE = { each: 1 / 8, all: 1 / 2 };

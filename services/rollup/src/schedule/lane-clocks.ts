@@ -118,7 +118,8 @@ export class LaneClocks implements Clocks {
       // Other senders may have series of many clusters, or share one.
       if (!sender.hasClock || sender.name.cluster !== clusterOf(lane))
         return this.#ofAll([sender], ownGroups, isUrgent);
-      // The watermark waits for backlogs, and stands still in an idle partition. A retired cluster will send none.
+      // Dedup holds the watermark back while a backlog may come, and does not move it in an idle partition. A retired
+      // cluster will send no backlog, so rollup measures its silence by the horizon instead.
       const usualMs = sender.standing === 'retired' ? this.#atMs - waiting.watermarkDelayMs : -Infinity;
       const nowMs = Math.max(usualMs, this.#watermarkMs);
       return sender.isGone(nowMs, waiting.stopMs) ? [] : this.#ofPair(sender, ownGroups, isUrgent);

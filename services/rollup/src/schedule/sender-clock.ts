@@ -84,8 +84,9 @@ export class SenderClock {
   }
 
   /**
-   * How far the slowest queue of its backlog has come, or −∞ if it has none. Dedup allows for slow scrapes, which the
-   * pace of their series announces too, so only the first sample of a series can still come before this time.
+   * The timestamp that the sender's slowest remote-write queue has reached, or −∞ if the sender has no backlog. Dedup
+   * reports a time 10 s earlier, to allow for slow scrapes. Alerts can do without that margin, because rollup also waits
+   * for each series that it knows. They can then lack only the first sample of a new series.
    */
   get backlogReachedMs(): number {
     return this.#flow.state === 'behind'
@@ -137,10 +138,11 @@ export class SenderClock {
   }
 
   /**
-   * Ends a backlog that has reached the present. Dedup says so only with the next record, which may be an interval away.
+   * Marks the sender as live once it has sent its whole backlog. Dedup reports that only with the sender's next request,
+   * so its alerts would otherwise wait for one more scrape interval.
    *
    * @param quietMs for how long Tandem has been listening without hearing more
-   * @returns whether it has ended one
+   * @returns whether the sender has just become live
    */
   catchUp(quietMs: number): boolean {
     if (!hasCaughtUp(this.#flow, this.#heard, quietMs) || this.heldFromMs !== Infinity) return false;

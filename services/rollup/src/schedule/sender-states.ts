@@ -67,7 +67,10 @@ export function heardAfter(heard: Heard, delivery: SampleDelivery): Heard {
 /** Each of Prometheus' queues has tried again after this time. */
 const RETRY_MS = 6000;
 
-/** Checks whether the newest sample of a backlog has come on time, and no other queue has sent more since. */
+/**
+ * Checks whether a sender has finished its backlog. It has if its newest sample arrived with no more than the usual
+ * delay, and it has then sent nothing for so long that each of its queues would have retried.
+ */
 export function hasCaughtUp(flow: Flow, { atMs, newestMs }: Heard, quietMs: number): boolean {
   return flow.state === 'behind' && atMs - newestMs <= USUAL_DELAY_MS && quietMs >= RETRY_MS;
 }

@@ -34,7 +34,8 @@ export function isElectedAway(view: OutputView, recent: RecentRecords): boolean 
   const { elected, replicas, nowMs } = view.situation;
   const own = progressOf(view.situation, elected);
   if (own === undefined || replicas.length < 2) return false;
-  // The silence of all replicas shows nothing about one. It only leaves fewer records to tell what is usual.
+  // If all replicas stopped minutes ago, dedup must not blame the elected one. It would do so as their records expire,
+  // because it learns the usual pause between requests from the few that are left.
   if (replicas.every(({ heardAtMs }) => heardAtMs < heldFromMs(view.situation))) return false;
   const leadMs = Math.max(...replicas.map(({ reachedMs }) => reachedMs)) - own.reachedMs;
   const mayLag = own.heardAtMs - own.reachedMs > DELIVERY_MS && leadMs > DELIVERY_MS;
