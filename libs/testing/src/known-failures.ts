@@ -6,10 +6,6 @@
 // - The standby vmagent renamed a target first, and queries counted it twice for 9 s: `renamed_cores` was 96, not 48.
 // - A counter that differs by replica leapt when the elected vmagent died: the rate of `self_queries_total` was 54, not 1.
 //
-// On a busy machine, the test of a three-hour outage in `rule-time/outages.chaos.ts` can fail. That test restarts rollup
-// while as many evaluations are pending as its limit allows. Rollup's merge stage then skips up to twelve evaluations.
-// It writes no checkpoint for those, so the source stage sees no progress and may stop sending.
-//
 // Forward's `aggregates/answers.test.ts` pins one more: a rate is 9 % off if a queue resumes minutes after the others,
 // and its sender drops `up`.
 

@@ -36,6 +36,11 @@ interface SourceEmitterOptions {
 /** Runs the evaluations that are due in a source, and commits their partials. */
 export class SourceEmitter {
   readonly #options: SourceEmitterOptions;
+  /**
+   * Aborts if an advance ends before its last evaluation. The schedule has passed those by then, so the next partials
+   * would tell the merge stage that they had been sent.
+   */
+  readonly #interrupted = new AbortController();
   #reachedMs: number;
 
   /** @param reachedMs the latest time that earlier owners have evaluated */
@@ -51,6 +56,16 @@ export class SourceEmitter {
 
   /** Emits what a watermark or a horizon makes due. If this is interrupted, reading resumes at the offset `at`. */
   async advance(watermarkMs: number, at: number, horizon?: Horizon): Promise<void> {
+    this.#interrupted.signal.throwIfAborted();
+    try {
+      await this.#advance(watermarkMs, at, horizon);
+    } catch (error) {
+      this.#interrupted.abort(error);
+      throw error;
+    }
+  }
+
+  async #advance(watermarkMs: number, at: number, horizon: Horizon | undefined): Promise<void> {
     const { rules, commits, observer, present, waiting } = this.#options;
     const { evaluator } = rules;
     const nowMs = present.now();
