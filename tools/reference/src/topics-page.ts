@@ -12,6 +12,7 @@ const BUILD_NAMES = {
   '5a7df2f6': 'build 3',
   '7b0213ac': 'build 4',
   '0.5.0': '0.5.0',
+  '0.6.0': '0.6.0',
   next: 'this build',
 } as const;
 

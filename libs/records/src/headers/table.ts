@@ -18,7 +18,7 @@ import {
 } from './types.ts';
 
 /** The first build that wrote a header. `next` is the coming release. */
-type Release = '3a42f4e' | 'b42d96ef' | '5a7df2f6' | '7b0213ac' | '0.5.0' | 'next';
+type Release = '3a42f4e' | 'b42d96ef' | '5a7df2f6' | '7b0213ac' | '0.5.0' | '0.6.0' | 'next';
 
 /** `commands` includes the console. A build is named if no later one reads the header. */
 type Party = 'all' | 'ingest' | 'dedup' | 'audit' | 'forward' | 'rollup' | 'alerts' | 'commands' | Release;
@@ -111,7 +111,7 @@ export const HEADER_GROUPS = {
     replicaLabel: header('replica-label', TEXT, '3a42f4e', ['dedup', 'audit']).means(
       'The label to remove, if the tenant has its own.',
     ),
-    trueEnds: header('true-ends', FLAG, 'next', ['dedup']).means(
+    trueEnds: header('true-ends', FLAG, '0.6.0', ['dedup']).means(
       'Its series are guests, and the rest of their request shows that no failed scrape wrote their stale markers.',
     ),
     resumed: header('resumed', FLAG, '5a7df2f6', ['dedup']).means(
@@ -166,7 +166,7 @@ export const HEADER_GROUPS = {
     retired: header('retired', TEXT, '0.5.0', ['dedup', 'rollup']).means(
       'On a barrier or a repeat of the latest watermark, the `tenant/cluster` that an operator has retired.',
     ),
-    noSender: header('no-sender', TEXT, 'next', ['rollup']).means(
+    noSender: header('no-sender', TEXT, '0.6.0', ['rollup']).means(
       'A `tenant/cluster` that no pair calls itself by. It is on its guests, or on a repeat of the latest watermark.',
     ),
     lostUntilMs: header('lost-until-ts', TIME, '0.5.0', ['rollup']).means(
