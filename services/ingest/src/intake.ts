@@ -21,6 +21,7 @@ import { type IncomingRequest, parseNamedPair, scanRequest } from './plan/reques
 import { type Admission, RateLimiter } from './rate-limiter.ts';
 import { type Refusal, refuse } from './refusal.ts';
 import { ReplicaTurns } from './replica-turns.ts';
+import { type NamedSender, sendersOf } from './senders/named-senders.ts';
 import { type Destinations, OtherWriters } from './senders/other-writers.ts';
 import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
 import { originOf, SenderSamples } from './senders/sender-samples.ts';
@@ -45,6 +46,8 @@ export interface IntakeOptions {
   readonly unpairedPartitions?: () => Promise<number>;
   /** Says whether series without a replica go to their cluster's partition, as they do by default. */
   readonly isByCluster?: () => boolean;
+  /** Ingest asks this only if they do not. It says whether a sender's series may go to the log now. */
+  readonly admits?: (sender: NamedSender) => Promise<boolean>;
   /** The topic whose last records show a clock that went back while ingest was stopped. The default is `samples`. */
   readonly lastTimesTopic?: string;
   /** Without it, no other Tandem is looked for. */
@@ -192,6 +195,10 @@ export class Intake {
     };
     const planned = planRequest(incoming, withMaxSamples(settings, tenant, decoded.maxSamples));
     if (!planned.ok) return planned;
+    if (settings.isByCluster !== true && settings.partitions > 1 && !(await this.#admitsSenders(tenant, planned))) {
+      const message = 'the cluster has gained or lost its replica label, and its series are being moved: retry later';
+      return refuse(503, 'log-unavailable', message);
+    }
     const { partial } = decoded;
     const whole = partial === undefined ? planned : withDropped(planned, partial, partial.dropped);
     const admission = this.#admit(tenant, whole.summary, receivedAtMs);
@@ -221,6 +228,11 @@ export class Intake {
     if (decoded.protocol === 'v1' && plan.summary.metadata > 0) this.#counters.learn(tenant, decoded.body);
     if (planned.partial === undefined && removed === undefined) this.#senders.observe(origin, incoming, plan.summary);
     return plan;
+  }
+
+  async #admitsSenders(tenant: string, plan: Plan): Promise<boolean> {
+    const { admits } = this.#options;
+    return admits === undefined || (await Promise.all(sendersOf(tenant, plan).map(admits))).every(Boolean);
   }
 
   /** Counts a refusal, and returns the headers that its response has in every protocol. */

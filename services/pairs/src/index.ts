@@ -1,5 +1,5 @@
 export { type ClusterName, findCluster } from './clusters/cluster-name.ts';
-export { readClusters } from './clusters/read-clusters.ts';
+export { hasOwnSenders, readClusters } from './clusters/read-clusters.ts';
 export { pairsHandlers } from './console/handlers.ts';
 export { readLedger } from './ledger/ledger.ts';
 export { COMMAND_TIMEOUT_MS, isRefused, steerCluster } from './steer/steer.ts';

@@ -8,4 +8,5 @@ export {
 } from './lag/consumer-lag.ts';
 export { endAbandonedPause } from './layout/abandoned-pause.ts';
 export { growPartitions } from './layout/change-layout.ts';
+export { unsealedMsOf } from './layout/rules-reach.ts';
 export { type TopicsHost } from './commands/host.ts';

@@ -1,12 +1,10 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import type { Arguments } from '@tandem/admin/operation/parameters';
-import { readRules } from '@tandem/rule-sources';
-import { type PlannedGroup, reachOf } from '@tandem/rules/groups';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
-import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { growPartitions, openSamples } from '../layout/change-layout.ts';
 import type { LayoutOptions } from '../layout/layout.ts';
+import { unsealedMsOf } from '../layout/rules-reach.ts';
 import type { Drivers, TopicsHost } from './host.ts';
 import type { GROW, RENEW } from './parameters.ts';
 
@@ -38,29 +36,10 @@ export function renewTopics({ isByCluster, timeoutMs }: Arguments<typeof RENEW>,
   const drivers = host.drivers();
   const { config } = drivers;
   return withLog(drivers, timeoutMs, async (options) => {
-    await growPartitions({ ...options, spread: config.stream.spread, isByCluster, unsealedMs: unsealedMsOf(config) });
+    const unsealedMs = unsealedMsOf(config, (text) => console.error(text));
+    await growPartitions({ ...options, spread: config.stream.spread, isByCluster, unsealedMs });
     options.report('the list is active: running processes restart automatically');
   });
-}
-
-/** Returns the age up to which rules read samples from the log, and not from the parts of long windows. */
-function unsealedMsOf(config: Drivers['config']): number {
-  const reaches = groupsOf(config).map(({ group, leaves }) => {
-    const reachMs = reachOf(leaves);
-    return reachMs === 0 ? 0 : reachMs + group.intervalMs + group.queryOffsetMs + config.dedup.watermark_delay;
-  });
-  return Math.max(0, ...reaches);
-}
-
-/** The command may run where the rule files are not, so unreadable ones do not stop it. */
-function groupsOf(config: Drivers['config']): readonly PlannedGroup[] {
-  try {
-    return readRules(config, NO_LOGGER).groups;
-  } catch (error) {
-    if (!(error instanceof CommandExit)) throw error;
-    console.error(`cannot read the rules, so their windows may lose up to an hour of moved clusters: ${error.message}`);
-    return [];
-  }
 }
 
 /** Resumes ingestion after `grow` or `renew` was killed. */

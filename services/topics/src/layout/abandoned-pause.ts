@@ -1,5 +1,3 @@
-import { LogError } from '@tandem/log';
-
 import { withLayoutLock } from './layout-lock.ts';
 import { currentLayout, type LayoutOptions, physicalName, sealSamples } from './layout.ts';
 
@@ -12,12 +10,7 @@ import { currentLayout, type LayoutOptions, physicalName, sealSamples } from './
  */
 export function endAbandonedPause(options: Pick<LayoutOptions, 'log' | 'config' | 'signal'>): Promise<boolean> {
   const { log, config } = options;
-  const refused = new AbortController();
-  const onError = (error: unknown): void => {
-    if (error instanceof LogError && error.reason === 'misconfigured') refused.abort(error);
-  };
-  const signal = AbortSignal.any([options.signal, refused.signal]);
-  return withLayoutLock({ log, config, signal, onError, report: () => undefined }, async (_, held) => {
+  return withLayoutLock({ ...options, report: () => undefined }, async (_, held) => {
     // After a change that has succeeded, the old topic must stay sealed.
     if (!(await log.isSealed(physicalName(config, await currentLayout(log, config), 'samples')))) return false;
     held.throwIfAborted();

@@ -28,7 +28,7 @@ interface GrowOptions extends LayoutOptions {
   readonly partitions?: number;
   /** The list of spread clusters to activate. The default is the active list. */
   readonly spread?: readonly SpreadClusterLayout[];
-  /** With `spread`, moves the series without a replica to their cluster's partition, if they are not there yet. */
+  /** Moves the series without a replica to their cluster's partition, if they are not there yet. */
   readonly isByCluster?: boolean;
 }
 
@@ -87,7 +87,8 @@ class LayoutChange {
     const { partitions = current.partitions, spread } = options;
     const problem = validateGrowth(current, partitions);
     if (problem !== undefined) throw new RangeError(`cannot have ${partitions} partitions: ${problem}`);
-    if (partitions === current.partitions && spread === undefined) return undefined;
+    const isGathering = options.isByCluster === true && current.isByCluster !== true;
+    if (partitions === current.partitions && spread === undefined && !isGathering) return undefined;
     this.#hasSealed = true;
     await pauseIngestion(options);
     const layout = await drainedLayout({ ...options, partitions }, current);
@@ -150,7 +151,7 @@ async function drainedLayout(
     const next = await retryWhileUnavailable(signal, async () => {
       const spread = options.spread ?? current.spread ?? (await actualSpread(view, config));
       const moved = await movedClusters(view, prefix, current.spread ?? [], spread);
-      const mayMove = isByCluster && options.spread !== undefined;
+      const mayMove = isByCluster && (options.spread !== undefined || !wasByCluster);
       const unpaired = mayMove ? await movedUnpairedKeys({ ...options, from: view, spread }, wasByCluster) : [];
       const past: PastLayout = {
         version: current.version,

@@ -6,21 +6,21 @@ import { type LayoutOptions, retryWhileUnavailable } from './layout.ts';
 /** The delay before reporting a wait for the lock. It exceeds Kafka's initial group rebalance delay. */
 const REPORT_WAIT_MS = 6000;
 
-interface LockOptions extends Pick<LayoutOptions, 'log' | 'config' | 'report' | 'signal'> {
-  /** Receives the errors of the wait, which goes on. */
-  readonly onError?: (error: unknown) => void;
-}
+type LockOptions = Pick<LayoutOptions, 'log' | 'config' | 'report' | 'signal'>;
 
 /**
  * Runs `work` while no other command can change the layout or seal its topics, waiting for the lock if necessary.
  *
  * @param work receives the claim for committing a new layout, and a signal that also aborts if the claim is lost
- * @throws {LogError} `fenced` if the claim was lost, which can be retried, or `unknown-topic` without a `layout` topic
+ * @throws {LogError} `fenced` if the claim was lost, which can be retried, `unknown-topic` without a `layout` topic, or
+ *   `misconfigured` without the rights
  */
 export async function withLayoutLock<T>(
-  { log, config, report, signal, onError = () => undefined }: LockOptions,
+  { log, config, report, signal: cancelled }: LockOptions,
   work: (claim: Claim, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
+  const refused = new AbortController();
+  const signal = AbortSignal.any([cancelled, refused.signal]);
   const prefix = config.stream.kafka.topic_prefix;
   const topic = topicName(prefix, 'layout');
   await retryWhileUnavailable(signal, () => expectTopic(log, topic));
@@ -29,7 +29,9 @@ export async function withLayoutLock<T>(
   const request = {
     group: `${prefix}layout`,
     topics: [topic],
-    onError,
+    onError: (error: unknown) => {
+      if (error instanceof LogError && error.reason === 'misconfigured') refused.abort(error);
+    },
     onClaim: async (claim: Claim) => {
       if (claim.partition === LAYOUT_PARTITION) onAcquired(claim);
       await whenAborted(claim.signal);

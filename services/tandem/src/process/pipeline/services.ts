@@ -12,6 +12,8 @@ import { destinationsOf } from '../../setup/config/destinations.ts';
 import { ingestSettings, tenantSettings } from '../../setup/config/service-settings.ts';
 import { dedupParts, forwardParts, type PartitionOptions } from '../partitions/partition-services.ts';
 import { PartitionThreads } from '../partitions/partition-threads.ts';
+import { gatherByCluster, readSenders } from './gather-by-cluster.ts';
+import { Gathering } from './gathering.ts';
 import { Reception } from './reception.ts';
 import type { BuiltServices, ServiceName, ServiceOptions } from './service-parts.ts';
 import { addAggregateTopics } from '../../setup/log/aggregate-topics.ts';
@@ -139,14 +141,21 @@ async function partitionServices(
   };
 }
 
-function ingest({ config, logger, metrics, encoding }: ServiceOptions, log: RepartitionedLog): Part {
+function ingest(options: ServiceOptions, log: RepartitionedLog): Part {
+  const { config, logger, metrics, encoding } = options;
   const { driver, kafka } = config.stream;
   let inForce = config;
+  const gathering = new Gathering({
+    logger: logger.child({ component: 'log' }),
+    knownSenders: () => readSenders(log, config),
+    gather: (signal) => gatherByCluster({ ...options, log, config: inForce }, signal),
+  });
   const service = createIngest({
     log,
     reader: log,
     unpairedPartitions: () => log.originalPartitions(),
     isByCluster: () => log.isByCluster,
+    admits: (sender) => gathering.admits(sender),
     // Kafka's ACLs need not let ingest read `samples`.
     lastTimesTopic: topicName(kafka.topic_prefix, driver === 'kafka' ? 'clusters' : 'samples'),
     settings: ingestSettings(config),
@@ -159,6 +168,7 @@ function ingest({ config, logger, metrics, encoding }: ServiceOptions, log: Repa
   });
   return {
     beforeServer: service.components,
+    components: [onStop('gathering', () => gathering.stop())],
     routes: service.routes,
     onTenants: (changed) => {
       service.reload(tenantSettings(changed));
