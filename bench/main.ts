@@ -109,6 +109,7 @@ events takes --against and these flags:
   --events       ${EVENT_IDS.slice(0, 5).join(', ')},
                  ${EVENT_IDS.slice(5).join(', ')} (default all)
   --subjects     ${EVENT_SUBJECTS.join(', ')} (default all, side by side)
+  --encodings    ${ENCODINGS.join(', ')} (default snappy)
   --series       series counts per replica (default ${EVENTS.series})
   --warm-up      seconds before the healthy minute, over 30 (default ${EVENTS.warmUpSeconds})
   --seconds      seconds for which it measures after an event's last step (default ${EVENTS.seconds})
@@ -165,7 +166,7 @@ const workloads = chosen(
   WORKLOADS.map(({ id }) => id),
 );
 const routes = chosen(values.protocols ?? defaults?.routes, ROUTE_IDS);
-const encodings = chosen(values.encodings, ENCODINGS);
+const encodings = chosen(values.encodings ?? (name === 'events' ? 'snappy' : undefined), ENCODINGS);
 const isPart = [values.subjects, values.workloads, values.protocols, values.encodings].some(
   (flag) => flag !== undefined,
 );
@@ -210,7 +211,8 @@ if (
     warmUpSeconds: warmUpSeconds ?? EVENTS.warmUpSeconds,
     seconds: seconds ?? EVENTS.seconds,
   };
-  await show(await benchEvents({ ...load, events, subjects: eventSubjects, shards, limitMib, against, report }));
+  const programs = { subjects: eventSubjects, encodings, limitMib, against };
+  await show(await benchEvents({ ...load, ...programs, events, shards, report }));
 } else if (name === 'all') {
   const isTrial = process.argv.slice(3).some((flag) => !flag.startsWith('--against='));
   await benchPage({

@@ -4,6 +4,7 @@ import type { KafkaProcess } from '@tandem/testing';
 
 import { withBroker } from '../ingest/tandem-subject.ts';
 import { OTHER_BUILD } from '../paced/report.ts';
+import type { Encoding } from '../path/relays.ts';
 import { eventsOfPair } from './events.ts';
 import { SERIES_PER_POD } from './exporter.ts';
 import { type Program, type ProgramChoice, startProgram } from './program.ts';
@@ -16,6 +17,8 @@ export interface EventsOptions extends RunOptions {
   /** Series per replica, of all pairs together. */
   readonly series: readonly number[];
   readonly subjects: readonly (typeof EVENT_SUBJECTS)[number][];
+  /** Each Tandem runs once with each of these. */
+  readonly encodings: readonly Encoding[];
   /** The pairs of `many-die`. */
   readonly clusters: number;
   readonly shards: number | undefined;
@@ -57,16 +60,16 @@ async function measureStage(series: number, stage: EventsOptions, broker?: Kafka
   }
 }
 
-function choicesOf({ subjects, against, limitMib }: EventsOptions, broker?: KafkaProcess): readonly ProgramChoice[] {
+function choicesOf(options: EventsOptions, broker?: KafkaProcess): readonly ProgramChoice[] {
+  const { subjects, encodings, against, limitMib } = options;
   return subjects.flatMap((subject): readonly ProgramChoice[] => {
     if (subject === 'vmagent-dedup') return [{ name: 'vmagent' }];
     const isKafka = subject === 'tandem-kafka';
-    const name = isKafka ? 'Kafka' : 'embedded';
-    const tandem = { broker: isKafka ? broker : undefined, limitBytes: (limitMib ?? Infinity) * MIB };
-    if (against === undefined) return [{ name, tandem }];
-    return [
-      { name, tandem },
-      { name: `${name}, ${OTHER_BUILD}`, tandem: { ...tandem, script: against } },
-    ];
+    return encodings.flatMap((encoding) => {
+      const name = `${isKafka ? 'Kafka' : 'embedded'}${encoding === 'compact' ? ', compact' : ''}`;
+      const tandem = { broker: isKafka ? broker : undefined, encoding, limitBytes: (limitMib ?? Infinity) * MIB };
+      const other = { name: `${name}, ${OTHER_BUILD}`, tandem: { ...tandem, script: against } };
+      return against === undefined ? [{ name, tandem }] : [{ name, tandem }, other];
+    });
   });
 }
