@@ -6,6 +6,7 @@ import { acquireKafka, acquireRedis, freePort, httpOk, laneEngine, tempDir, unti
 import { docker } from '../../e2e/deploy/docker.ts';
 import { RESULTS } from '../../harness/report/report.ts';
 import { kafkaBackend } from '../../harness/stage/backend.ts';
+import { inProduction } from '../../harness/stage/production.ts';
 import { writeRules } from '../fleet/rules.ts';
 import type { Keep } from '../fleet/stage.ts';
 import type { Destination } from './destination.ts';
@@ -66,7 +67,7 @@ function writeFiles(dir: string, plan: ExplosionPlan, destination: Destination, 
 route: { receiver: pager, group_by: ['...'], group_wait: 0s }
 receivers: [{ name: pager, webhook_configs: [{ url: '${destination.url}/pages', send_resolved: false }] }]
 `,
-    'tandem.yaml': `${logSections}
+    'tandem.yaml': inProduction(`${logSections}
 alerts: { config_file: alertmanager.yml }
 rollup:
   rule_files: ${files}
@@ -79,7 +80,7 @@ forward:
       url: ${destination.writeUrl}
       tenant_header: X-Scope-OrgID
       aggregate: [{ match: [http_requests_total], without: [pod, instance] }]
-`,
+`),
   };
   for (const [name, text] of Object.entries(texts)) writeFileSync(join(dir, name), text, { mode: 0o644 });
 }
