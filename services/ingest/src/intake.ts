@@ -15,6 +15,7 @@ import { readLastTimes } from './last-times.ts';
 import { ActiveTenants, limitsOf } from './limits.ts';
 import type { IngestMetrics } from './metrics.ts';
 import { NewestSamples } from './newest-samples.ts';
+import { noteToHome } from './plan/agent-records.ts';
 import { planRequest, withDropped } from './plan/plan.ts';
 import type { PartialRefusal, Plan, PlanSettings } from './plan/records.ts';
 import { type IncomingRequest, parseNamedPair, scanRequest } from './plan/request.ts';
@@ -23,8 +24,9 @@ import { type Refusal, refuse } from './refusal.ts';
 import { ReplicaTurns } from './replica-turns.ts';
 import { type NamedSender, sendersOf } from './senders/named-senders.ts';
 import { type Destinations, OtherWriters } from './senders/other-writers.ts';
+import { RemovedNames } from './senders/removed-names.ts';
 import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
-import { originOf, SenderSamples } from './senders/sender-samples.ts';
+import { type Origin, originOf, SenderSamples } from './senders/sender-samples.ts';
 import type { SeriesLimit } from './series-limit/series-limit.ts';
 import type { IngestSettings, TenantSettings } from './settings.ts';
 import { tenantOfStore } from './write-paths.ts';
@@ -93,6 +95,7 @@ export class Intake {
   readonly #senders = new SenderSamples();
   readonly #guests = new Guests();
   readonly #agents = new Agents();
+  readonly #removedNames = new RemovedNames();
   readonly #rate = new RateLimiter();
   readonly #tenants = new ActiveTenants();
   readonly #newest = new NewestSamples();
@@ -184,6 +187,7 @@ export class Intake {
       receivedAtMs,
       isResuming: steadyMs - this.#resumedAtMs < RESUMING_MS,
       isUnordered: decoded.isUnordered,
+      isFromPrometheus: request.headers['user-agent']?.startsWith('Prometheus/') === true,
       sampler: this.#senders.samplerOf(origin),
       onInflated: (data: Uint8Array): void => {
         seen.hasRoutes = this.#others.isMarked(decoded.protocol, data, receivedAtMs);
@@ -215,13 +219,16 @@ export class Intake {
     // What our own rules have done must not be reported as the sender's mistake.
     const removed = removedLabels(plan);
     for (const role of removed ?? []) this.#options.metrics.removedLabel.inc({ label: labels[`${role}Label`] });
-    const note = removed === undefined ? this.#notes.noteOf(identity, tenant, receivedAtMs, settings) : undefined;
+    const isOfTargets = lacks === 'replica' && this.#agents.isOfTargets(tenant, identity.cluster ?? '', receivedAtMs);
+    const isNoted = removed === undefined && !isOfTargets;
+    const note = isNoted ? this.#notes.noteOf(identity, tenant, receivedAtMs, settings) : undefined;
     const failed = await this.#append(plan, decoder.name);
-    if (note !== undefined) this.#appendNote(note);
+    if (note !== undefined) this.#appendNotes([note]);
     if (failed !== undefined) {
       admission.refund();
       return failed;
     }
+    if (incoming.isFromPrometheus) this.#tellRemovedNames(origin, planned, receivedAtMs, settings);
     this.#newest.observe(tenant, plan, steadyMs);
     this.#others.observe(tenant, plan.summary, receivedAtMs);
     if (seen.hasRoutes) this.#others.read(incoming);
@@ -285,10 +292,18 @@ export class Intake {
     }
   }
 
-  /** Appends in the background, so that the response does not depend on the note's partition. */
-  #appendNote(note: OutgoingRecord): void {
-    this.#options.log.append([note]).catch((error: unknown) => {
-      this.#logger.debug({ error }, 'cannot report a sender that lacks a label');
+  #tellRemovedNames({ tenant, address }: Origin, plan: Plan, receivedAtMs: number, settings: PlanSettings): void {
+    const { maxTimestampMs } = plan.summary;
+    if (maxTimestampMs === undefined) return;
+    const names = this.#removedNames.after(`${tenant}\n${address}`, plan.names, maxTimestampMs);
+    const notes = names.map((agent) => noteToHome({ tenant, receivedAtMs, agent, agentNews: 'removed' }, settings));
+    if (notes.length > 0) this.#appendNotes(notes);
+  }
+
+  /** Appends in the background, so that the response does not depend on the partitions of the notes. */
+  #appendNotes(notes: readonly OutgoingRecord[]): void {
+    this.#options.log.append(notes).catch((error: unknown) => {
+      this.#logger.debug({ error }, 'cannot append a note about a sender');
     });
   }
 

@@ -95,7 +95,7 @@ export const HEADER_GROUPS = {
     ),
     agentUntilMs: header('agent-max-ts', TIME, '0.5.0', ['dedup', 'rollup']).means('The newest such sample.'),
     agentNews: header('agent-news', keyIn(AGENT_NEWS), '0.5.0', ['dedup', 'rollup']).means(
-      '`up` if the request has one, `leaving` if it has only markers. `shared`, `ended` and `retired` end the clock.',
+      '`up` if the request has one, `leaving` if it has only markers. `shared`, `ended` and `retired` end the clock. `removed` ends that of an overdue agent or pair.',
     ),
   }),
   samples: group('A body in `samples`', ['ingest'], {

@@ -12,7 +12,7 @@ import {
   isSettings,
 } from '@tandem/records';
 
-import type { Departure } from '../senders/cluster-life.ts';
+import type { ClusterLife, Departure } from '../senders/cluster-life.ts';
 import { causeFields, clusterOutput, leaseOf, type WrittenCluster } from '../clusters/cluster-records.ts';
 import type { ClusterSilence } from '../election/cluster-silences.ts';
 import { type ClusterState, isCluster } from '../election/cluster-state.ts';
@@ -131,6 +131,15 @@ export class ElectionKeeper {
       else if (isNews) this.store(clusterId, offset, transaction);
     }
     this.#follower.agents?.look(transaction);
+  }
+
+  /** Takes ingest's note that the Prometheus which sent a name goes on without it. */
+  hearRemoval(change: ClusterChange, life: Pick<ClusterLife, 'isRemoved'>): void {
+    const { elections, silences } = this.state;
+    const state = elections.get(change.clusterId);
+    if (state === undefined || !isCluster(state)) return;
+    if (life.isRemoved(state, silences.of(change.clusterId, state) !== undefined))
+      this.#dismiss(change, 'targets-ended');
   }
 
   /** Handles settings and operator commands. Returns false for any other record. */

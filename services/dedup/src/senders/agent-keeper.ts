@@ -71,6 +71,9 @@ export class AgentKeeper {
       );
     } else if (agentNews === 'shared') {
       if (!isEnding(entry.state)) this.#end(entry, 'ended', transaction);
+    } else if (agentNews === 'removed') {
+      const isRemoved = !isEnding(entry.state) && this.#options.life.isRemoved(entry.state, this.#isSilent(entry));
+      if (isRemoved) this.#end(entry, 'ended', transaction);
     } else if (agentNews === 'ended' || agentNews === 'retired') {
       if (isEnding(entry.state)) this.#forget(entry, transaction);
     } else if (agentNews === 'up' || !isEnding(entry.state)) {

@@ -64,6 +64,14 @@ export class ClusterLife {
     return forgetAfterMs > 0 && silences.nowMs - agent.heardAtMs >= forgetAfterMs ? 'forgotten' : undefined;
   }
 
+  /**
+   * Checks whether senders are gone, now that their Prometheus has been heard without them. If they are already silent,
+   * it may have been away too, and its first request need not have all of its names.
+   */
+  isRemoved(senders: Watched, isSilent: boolean): boolean {
+    return !isSilent && this.#isOverdue(senders);
+  }
+
   /** Checks whether senders have missed a request while others of their name go on. */
   #isOutlived(senders: Watched, others: Watched, isSilent: boolean): boolean {
     return (isSilent || this.#isOverdue(senders)) && aliveAtOf(others) > aliveAtOf(senders);

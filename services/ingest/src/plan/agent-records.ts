@@ -6,7 +6,12 @@ import { type Group, type GroupKey, type Summary, unpairedSeries } from '@tandem
 import type { AgentFindings } from '../agents.ts';
 import type { IncomingRequest } from './request.ts';
 
-const NO_AGENT: AgentFindings = { sender: undefined, shared: [] };
+interface SamplesTopic {
+  readonly topic: string;
+  readonly partitions: number;
+}
+
+const NO_AGENT: AgentFindings = { sender: undefined, shared: [], names: [] };
 /** The rules of a new log begin this far back by themselves. Older samples must be announced to every partition. */
 const BACKLOG_MS = 60_000;
 
@@ -16,7 +21,7 @@ export function isUnpaired({ kind }: GroupKey): boolean {
 
 /** Finds out whether a request comes from a single agent. Ingest calls this once it has divided the series. */
 export function findAgents(
-  { protocol, tenant, labels, named, receivedAtMs, agents }: IncomingRequest,
+  { protocol, tenant, labels, named, receivedAtMs, isFromPrometheus, agents }: IncomingRequest,
   data: Uint8Array,
   { identity }: Summary,
   groups: readonly Group[],
@@ -24,7 +29,7 @@ export function findAgents(
   const hasLabel = identity.kind === 'mixed' || identity.cluster !== undefined;
   if (agents === undefined || !hasLabel || groups.every(({ key }) => !isUnpaired(key))) return NO_AGENT;
   const series = unpairedSeries(protocol, data, labels, named);
-  return series.ok ? agents.find(tenant, series, receivedAtMs) : NO_AGENT;
+  return series.ok ? agents.find(tenant, series, receivedAtMs, isFromPrometheus) : NO_AGENT;
 }
 
 /**
@@ -35,16 +40,9 @@ export function agentNotes(
   { tenant, receivedAtMs }: IncomingRequest,
   { sender, shared }: AgentFindings,
   records: readonly OutgoingRecord[],
-  { topic, partitions }: { readonly topic: string; readonly partitions: number },
+  samples: SamplesTopic,
 ): readonly OutgoingRecord[] {
-  const recordOf = (partition: number, note: AgentNote): OutgoingRecord => ({
-    topic,
-    partition,
-    key: unpairedKey(tenant, partition),
-    ...encodeSamplesNote(note),
-  });
-  const homeOf = (agent: string): number => partitionOf(clusterKey(tenant, agent), partitions);
-  const notes = shared.map((agent) => recordOf(homeOf(agent), { tenant, receivedAtMs, agent, agentNews: 'shared' }));
+  const notes = shared.map((agent) => noteToHome({ tenant, receivedAtMs, agent, agentNews: 'shared' }, samples));
   const isBacklog = (sender?.agentFromMs ?? Infinity) < receivedAtMs - BACKLOG_MS;
   if (sender === undefined || (sender.agentNews === undefined && !isBacklog)) return notes;
   const served = new Set(
@@ -52,9 +50,22 @@ export function agentNotes(
   );
   const told =
     sender.agentNews === 'up' || isBacklog
-      ? Array.from({ length: partitions }, (_, each) => each)
-      : [homeOf(sender.agent)];
+      ? Array.from({ length: samples.partitions }, (_, each) => each)
+      : [homeOf(tenant, sender.agent, samples)];
   for (const partition of told)
-    if (!served.has(partition)) notes.push(recordOf(partition, { tenant, receivedAtMs, ...sender }));
+    if (!served.has(partition)) notes.push(noteTo(partition, { tenant, receivedAtMs, ...sender }, samples));
   return notes;
+}
+
+/** Returns a note for the partition that decides on the silence of its cluster. */
+export function noteToHome(note: AgentNote, samples: SamplesTopic): OutgoingRecord {
+  return noteTo(homeOf(note.tenant, note.agent, samples), note, samples);
+}
+
+function noteTo(partition: number, note: AgentNote, { topic }: SamplesTopic): OutgoingRecord {
+  return { topic, partition, key: unpairedKey(note.tenant, partition), ...encodeSamplesNote(note) };
+}
+
+function homeOf(tenant: string, cluster: string, { partitions }: SamplesTopic): number {
+  return partitionOf(clusterKey(tenant, cluster), partitions);
 }

@@ -29,6 +29,7 @@ import {
 import { guestsWithTrueEnds, type ScrapedPart } from '../guest-ends.ts';
 import type { RequestPart } from '../guests.ts';
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
+import type { SentName } from '../senders/removed-names.ts';
 import type { IngestSettings } from '../settings.ts';
 import { agentNotes, findAgents, isUnpaired } from './agent-records.ts';
 import type { IncomingRequest } from './request.ts';
@@ -56,6 +57,8 @@ export interface Plan {
   readonly records: readonly OutgoingRecord[];
   /** Descriptions of the records that splitting produced. It is empty if the request was not split. */
   readonly parts: readonly Part[];
+  /** The clusters and replicas of its series, the largest first. */
+  readonly names: readonly SentName[];
   readonly summary: Summary;
   /** True if the request is appended as received, in whichever encoding. */
   readonly untouched: boolean;
@@ -81,7 +84,7 @@ export function planRecords(
   settings: PlanSettings,
 ): Plan | Refusal {
   const key = groupKey(summary);
-  if (key === 'nothing') return { ok: true, records: [], parts: [], summary, untouched: true };
+  if (key === 'nothing') return { ok: true, records: [], parts: [], names: [], summary, untouched: true };
   if (key !== undefined && isTooLong(key)) return refuseTooLong();
   const isWhole =
     key !== undefined && (key.kind !== 'pair' || spreadOf(settings.spread, request.tenant, key.cluster).shards <= 1);
@@ -89,7 +92,7 @@ export function planRecords(
     const part = withRuns(request, { key, body: data, summary });
     const isGuest = request.guests?.among(request.tenant, [part]).has(part) === true;
     const whole = buildRecord(request, data, buildHeaders(request, part, { isGuest }), key, settings);
-    return { ok: true, records: [whole], parts: [], summary, untouched: true };
+    return { ok: true, records: [whole], parts: [], names: namesOf([part]), summary, untouched: true };
   }
   return planSplit(request, data, summary, settings);
 }
@@ -157,7 +160,17 @@ function planSplit(
     if (refusal !== undefined) return refusal;
   }
   records.push(...agentNotes(request, agents, records, settings));
-  return { ok: true, records, parts, summary, untouched: false };
+  return { ok: true, records, parts, names: [...namesOf(groups), ...agents.names], summary, untouched: false };
+}
+
+function namesOf(groups: readonly ListedGroup[]): readonly SentName[] {
+  return groups
+    .toSorted((a, b) => b.samples - a.samples)
+    .flatMap(({ key, runs, summary }) =>
+      key.kind === 'pair'
+        ? [{ cluster: key.cluster, replica: key.replica, targets: runs.keys, hasUp: summary.upSamples > 0 }]
+        : [],
+    );
 }
 
 /**

@@ -28,6 +28,8 @@ export interface IncomingRequest {
   readonly isResuming?: boolean;
   /** Its sender does not keep a series in order. */
   readonly isUnordered?: boolean;
+  /** A Prometheus has sent it, so its series come from one server. */
+  readonly isFromPrometheus?: boolean;
   /** How its records are stored. The default is `snappy`. */
   readonly encoding?: Encoding | undefined;
   /** Chooses the `up` series that the summary lists. */

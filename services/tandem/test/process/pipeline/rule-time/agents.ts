@@ -20,7 +20,7 @@ export type Labels = Readonly<Record<string, string>>;
 export interface Agent {
   /** Returns the requests of the scrape at a second. */
   readonly scrape: (at: number) => readonly (readonly SeriesInput[])[];
-  /** Dedup knows by this that requests may overtake each other. */
+  /** Unlike a Prometheus, it may relay other senders, and its requests may overtake each other. */
   readonly isVmagent?: boolean;
   /** The second of its first scrape. */
   readonly from?: number;
@@ -94,7 +94,7 @@ export class Agents {
       params: {},
       query: new URLSearchParams(),
       remoteAddress: '127.0.0.1',
-      headers: { ...REQUEST_HEADERS.v1, ...(isVmagent === true && { 'user-agent': 'vmagent' }) },
+      headers: { ...REQUEST_HEADERS.v1, 'user-agent': isVmagent === true ? 'vmagent' : 'Prometheus/3.5.0' },
       signal: new AbortController().signal,
       readBody: () => Promise.resolve({ outcome: 'read', bytes: Buffer.from(compress(encode('v1', series))) }),
     });

@@ -1,5 +1,5 @@
 // A value of the label `cluster` that no sender calls itself by is just a label, as in Prometheus.
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 
 import { type Agent, Agents, type Labels, SCRAPE_INTERVAL, scraped } from './agents.ts';
 import { Pager } from './pager.ts';
@@ -85,6 +85,70 @@ test.each([15, 60])(
     expect(told.toSorted()).toEqual(ENDED);
   },
 );
+
+/** Returns the pages of six minutes as `name cluster`, for an alert that fires while `x` was seen within a minute. */
+async function storyOf(senders: readonly Agent[]): Promise<readonly string[]> {
+  const pager = new Pager();
+  const interval = `${SCRAPE_INTERVAL}s`;
+  const groups = [{ name: 'fleet', interval, rules: [{ alert: 'Seen', expr: 'count_over_time(x[1m])' }] }];
+  const { arrivals } = new Agents([...senders, BYSTANDER]);
+  const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager });
+  await stage.run(() => stage.passTo(360, 5));
+  return pager.pages.map(({ name, cluster, isFiring }) => `${name} ${cluster} ${isFiring ? 'fires' : 'ends'}`);
+}
+
+describe.each([
+  ['a pair', ['a', 'b']],
+  ['a single Prometheus', [undefined]],
+])('if %s has a scrape target with another name', (_, replicas) => {
+  /** It scrapes all of its targets at once. The other name's has `up` and `others`. */
+  function server(others: readonly string[], removedAt: number, diesAt = Infinity): readonly Agent[] {
+    return replicas.map((replica): Agent => {
+      const own = replica === undefined ? {} : { __replica__: replica };
+      const ofJob = (at: number): Series => (at > removedAt ? [] : scraped(at, { ...DB, ...own }, ['up', ...others]));
+      const ofRest = (at: number): Series => scraped(at, { ...PROD, ...own }, ['up', 'x', 'y']);
+      return { scrape: (at) => (at > diesAt ? [] : [[...ofJob(at), ...ofRest(at)]]) };
+    });
+  }
+
+  // Prometheus writes no stale markers if a whole job is removed, or a target during a restart.
+  test.each([
+    ['few', ['x']],
+    ['most', ['x', 'a', 'b', 'c']],
+  ])('a job with %s of its series can end without markers, and nobody is paged', async (_size, others) => {
+    expect((await storyOf(server(others, 110))).toSorted()).toEqual([
+      'Seen db ends',
+      'Seen db fires',
+      'Seen prod fires',
+    ]);
+  });
+
+  test.each([
+    ['still has it', Infinity],
+    ['has had it', 50],
+  ])('and %s when it dies, that pages and holds its alerts', async (_when, removedAt) => {
+    const ofProd = (await storyOf(server(['x'], removedAt, 140))).filter((page) => page.includes('prod'));
+    expect(ofProd).toEqual(['Seen prod fires', 'TandemClusterSilent prod fires']);
+  });
+});
+
+test('a pair that dies is missed, although the cluster whose name one of its targets has goes on', async () => {
+  const probe = { ...DB, job: 'probe' };
+  const watcher = pair((at, show) => (at > 100 ? [] : [[...show(PROD, ['up']), ...show(probe, ['up', 'y'])]]));
+  const watched = pair((_, show) => [show(DB, ['up', 'y'])]);
+  expect(await storyOf([...watcher, ...watched])).toEqual(['TandemClusterSilent prod fires']);
+});
+
+test.each([
+  ['a vmagent', true, [['a'], ['b']]],
+  ['a Prometheus', false, [['a', 'b']]],
+])('a pair that dies behind %s that relays another is missed', async (_, isVmagent, requests) => {
+  const ofReplica = (at: number, replica: string): Series =>
+    (at > 100 ? [PROD] : [PROD, DB]).flatMap((labels) => scraped(at, { ...labels, __replica__: replica }, ['up']));
+  const scrape: Agent['scrape'] = (at) =>
+    [...requests, ['a']].map((replicas, index) => replicas.flatMap((replica) => ofReplica(at + index / 10, replica)));
+  expect(await storyOf([{ isVmagent, scrape }])).toEqual(['TandemClusterSilent db fires']);
+});
 
 test('no evaluation is said to lack the samples of a name whose exporter was removed', async () => {
   const senders = pair((at, show) => [[...show(PROD, ['up']), ...(at > 106 ? [] : show(DB, ['up', 'x'], at > 100))]]);
