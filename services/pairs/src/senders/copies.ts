@@ -10,6 +10,8 @@ export interface Copy extends SampledSeries {
   readonly senderLabels: ReadonlySet<string>;
   /** The label `cluster`, if all of several scrape targets from its address have the same. */
   readonly site: string | undefined;
+  /** The hashes of the sample from its address, if that has several targets and no other sample with it differs. */
+  readonly sampledWith: string | undefined;
 }
 
 const REPORT = z.object({
@@ -67,10 +69,12 @@ function parseCopies(json: string): readonly Copy[] {
       series.every(({ labels }) => name in labels));
   const sites = new Set(series.map(({ labels }) => labels['cluster']));
   const [site] = sites.size === 1 && series.length >= ENOUGH_TARGETS && isExternal('cluster') ? sites : [];
+  const sampledWith = series.length >= ENOUGH_TARGETS ? series.map(({ hash }) => hash).join() : undefined;
   return series.map((one) => ({
     ...one,
     sender,
     site,
+    sampledWith,
     senderLabels: new Set(Object.keys(one.labels).filter(isExternal)),
   }));
 }
@@ -80,6 +84,7 @@ function joined(one: Copy, other: Copy): Copy {
     ...one,
     sender: one.sender.reach <= other.sender.reach ? one.sender : other.sender,
     senderLabels: new Set([...one.senderLabels].filter((name) => other.senderLabels.has(name))),
+    sampledWith: one.sampledWith === other.sampledWith ? one.sampledWith : undefined,
     timesMs: [...one.timesMs, ...other.timesMs].sort((a, b) => a - b),
     starts: [...one.starts, ...other.starts],
   };

@@ -31,8 +31,10 @@ export function identicalFinding(copy: Copy): Finding {
 export function namesakesFinding(copies: readonly [Copy, Copy]): Finding {
   const name = shorten(copies[0].sender.cluster ?? '');
   const sites = copies.map(({ site = '' }) => shorten(site)).join(', ');
+  const differ =
+    copies[0].site === copies[1].site ? 'scrape different targets' : `differ only in the label cluster (${sites})`;
   return failing(
-    `Two pairs have the name ${name}, and differ only in the label cluster (${sites}). They share one election, and nobody is paged if one of them goes silent.`,
+    `Two pairs have the name ${name}, and ${differ}. They share one election, and nobody is paged if one of them goes silent.`,
     {
       remedy: 'Give each pair a name of its own. Put this into the spec of each Prometheus resource:',
       paste: ["prometheusExternalLabelName: ''", 'externalLabels:', '  prometheus: prod-eu-$(SHARD)'].join('\n'),

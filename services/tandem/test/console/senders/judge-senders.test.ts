@@ -129,8 +129,30 @@ describe('with the Operator’s labels', () => {
     expect(await firstSaid(new Site(servers, undefined, config), 57)).toMatch(/^failing: .*cluster \(eu, us\)/su);
   });
 
+  const unlabelled = (net: string): Server[] =>
+    stack(net).map(({ labels: { cluster: _, ...labels }, ...rest }) => ({ ...rest, labels }));
+
+  test('they are found without a label cluster', async () => {
+    const said = await firstSaid(new Site([...unlabelled('eu'), ...unlabelled('us')], undefined, config), 57);
+    expect(said).toMatch(/^failing: .*monitoring\/k8s, and scrape different targets.*prometheusExternalLabelName/su);
+  });
+
   const databases = nodes('db', 20).map((instance, at) => ({ instance, cluster: `db-${at % 2}` }));
   test.each<[string, readonly Server[]]>([
+    [
+      'a pair that has two addresses',
+      unlabelled('eu').flatMap((one) => [
+        { ...one, until: 40 },
+        { ...one, from: 45, address: 'new' },
+      ]),
+    ],
+    [
+      'a pair that moves, and gets other targets',
+      [
+        ...unlabelled('eu').map((one) => ({ ...one, until: 40 })),
+        ...unlabelled('us').map((one) => ({ ...one, from: 45 })),
+      ],
+    ],
     ['two names', [...stack('eu'), ...stack('us', 'other')]],
     ['scrape targets with a cluster label', two(operator('0'), operator('1'), { targets: databases })],
     [
