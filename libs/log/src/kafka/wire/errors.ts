@@ -120,7 +120,19 @@ export function reasonOfRefusal(text: string): LoginError['reason'] {
 export function asLogError(error: unknown, action: string): LogError {
   if (error instanceof LogError) return error;
   const cause = error instanceof Error ? error : new Error(String(error));
-  return new LogError(reasonOf(cause), `cannot ${action}: ${cause.message}`, { cause });
+  return new LogError(reasonOf(cause), `cannot ${action}: ${cause.message}${adviceOn(cause)}`, { cause });
+}
+
+/** These errors say nothing about the setting that has caused them. They are matched by their code and text. */
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [/^(?:UNABLE_TO_|DEPTH_ZERO|SELF_SIGNED)/u, 'a private authority needs ca_file'],
+  [/^ERR_SSL_\w*(?:BAD_CERTIFICATE|CERTIFICATE_REQUIRED)/u, 'the broker wants a cert_file that it trusts'],
+  [/ Closed connection$/u, 'if this lasts, check whether the listener needs TLS or SASL'],
+];
+
+function adviceOn({ code = '', message }: NodeJS.ErrnoException): string {
+  const [, advice] = ADVICE.find(([sign]) => sign.test(`${code} ${message}`)) ?? [];
+  return advice === undefined ? '' : ` (${advice})`;
 }
 
 export function isFailedLogin(error: unknown): boolean {

@@ -59,3 +59,11 @@ describe('a Kafka error', () => {
     expect(asLogError(error, 'append')).toBe(error);
   });
 });
+
+test.each([
+  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'unable to verify the first certificate', 'ca_file'],
+  ['ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE', 'sslv3 alert bad certificate', 'cert_file'],
+  [undefined, 'Closed connection', 'TLS or SASL'],
+])('the error %s "%s" points to %s', (code, text, setting) => {
+  expect(asLogError(Object.assign(new Error(text), { code }), 'connect').message).toContain(setting);
+});
