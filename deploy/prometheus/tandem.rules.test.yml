@@ -746,6 +746,22 @@ tests:
               summary: 'Changes to the rules of PrometheusRule/shop/web do not apply.'
               runbook: docs/runbook.md#tandemrulesetbroken
 
+  - name: TandemRulesDiffer
+    interval: 1m
+    input_series:
+      - { series: 'tandem_rollup_rules_info{instance="a",hash="1"}', values: 1x30 }
+      - { series: 'tandem_rollup_rules_info{instance="b",hash="1"}', values: 1x14 stale }
+      - { series: 'tandem_rollup_rules_info{instance="b",hash="2"}', values: _x15 1x15 }
+    alert_rule_test:
+      - { alertname: TandemRulesDiffer, eval_time: 24m, exp_alerts: [] }
+      - alertname: TandemRulesDiffer
+        eval_time: 26m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: 'Rollup instances have different rules, so some groups may have stopped.'
+              runbook: docs/runbook.md#tandemrulesdiffer
+
   - name: TandemEvaluationsMissed
     interval: 1m
     input_series:

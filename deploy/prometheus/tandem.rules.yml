@@ -409,6 +409,14 @@ groups:
           summary: 'Changes to the rules of {{ $labels.rule_set }} do not apply.'
           runbook: docs/runbook.md#tandemrulesetbroken
 
+      - alert: TandemRulesDiffer
+        expr: count by (cluster, namespace, job) (count by (cluster, namespace, job, hash) (tandem_rollup_rules_info)) > 1
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Rollup instances have different rules, so some groups may have stopped.'
+          runbook: docs/runbook.md#tandemrulesdiffer
+
       - alert: TandemEvaluationsMissed
         expr: |
           sum by (cluster, namespace, job, rule_group) (rate(tandem_rollup_rule_group_iterations_missed_total[10m])) > 0

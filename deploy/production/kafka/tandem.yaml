@@ -27,7 +27,7 @@ forward:
 
 # For rules and notifications, remove the # from these lines.
 #rollup:
-#  rule_files: ['*.rules.yml']
+#  rule_files: ['/etc/tandem/*.rules.yml'] # YOURS: the same path on every machine
 #  alerting: { enabled: true }
 #alerts:
 #  config_file: alertmanager.yml

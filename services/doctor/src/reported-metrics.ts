@@ -59,6 +59,7 @@ export const REPORTED = [
   'tandem_rollup_selected_series',
   'tandem_rollup_selected_samples_total',
   'tandem_rollup_lookback_seconds',
+  'tandem_rollup_rules_info',
   'tandem_rollup_lost_to_retention_records_total',
   'tandem_rollup_long_window_trimmed_seconds',
   'tandem_rollup_lag_records',

@@ -111,6 +111,11 @@ export const ROLLUP_METRICS = {
     help: 'How far the rule with the longest window reads the log again after a restart. A long window counts as an hour.',
     labels: ['rule_group', 'rule'],
   }),
+  rules: gauge({
+    name: 'tandem_rollup_rules_info',
+    help: 'A hash of the rule groups, with the paths of their files. It must be the same in all instances.',
+    labels: ['hash'],
+  }),
   lagRecords: gauge({
     name: 'tandem_rollup_lag_records',
     help: 'Consumer lag in offsets, by partition of deduped.',

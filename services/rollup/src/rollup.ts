@@ -1,3 +1,5 @@
+import { createHash } from 'node:crypto';
+
 import type { Claim, ConsumerGroups, Membership, RecordAppender, RecordReader } from '@tandem/log';
 import { LagTracker } from '@tandem/log/lag';
 import { labelValue } from '@tandem/promql';
@@ -84,6 +86,7 @@ export function createRollup(options: RollupOptions): RollupService {
   let hasCaughtUp = false;
   const stopping = new AbortController();
   publishLookback(options);
+  publishHash(options);
   const parts = createSharedParts(options);
   const status = new RuleStatus(options.rules);
   const supervisor = new Supervisor(options);
@@ -147,6 +150,21 @@ function publishLookback({ rules, metrics }: RollupOptions): void {
     if (longest === undefined) return;
     labels = { rule_group: groupLabel(longest.planned), rule: longest.rule };
     lookback.set(labels, longest.reachMs / 1000);
+  });
+}
+
+/** A group waits for its share from every partition, so it stops if the owner of one does not know it. */
+function publishHash({ rules, metrics }: RollupOptions): void {
+  const { rules: info } = metrics.instruments(ROLLUP_METRICS);
+  let published: readonly PlannedGroup[] | undefined;
+  let labels: Record<'hash', string> | undefined;
+  metrics.beforeRead(() => {
+    if (published === rules.configured) return;
+    published = rules.configured;
+    const ids = published.map(({ id }) => id).toSorted();
+    if (labels !== undefined) info.remove(labels);
+    labels = { hash: createHash('sha256').update(ids.join('\n')).digest('hex').slice(0, 12) };
+    info.set(labels, 1);
   });
 }
 

@@ -16,6 +16,7 @@ import {
 import { spaceFindings } from './log-space.ts';
 import { memoryFindings } from './memory.ts';
 import { metricFindings } from './metrics.ts';
+import { ruleDifferenceFindings } from './rule-differences.ts';
 import { secretFindings } from './secrets.ts';
 import { slowBrokerFindings } from './slow-brokers.ts';
 import { noTargetFindings, targetNames } from './targets.ts';
@@ -34,6 +35,7 @@ export function findingsOf(facts: Facts, flows: Flows = judgeFlows(facts)): BySu
     flows: [ingest, dedup, ...targets, rollup].flatMap((judged) => judged?.findings ?? []),
     space: spaceFindings(config, instances),
     memory: memoryFindings(facts),
+    rules: ruleDifferenceFindings(instances),
     metrics: metricFindings(facts),
     brokers: slowBrokerFindings(facts),
     aggregates: aggregateFindings(facts),

@@ -60,6 +60,7 @@ export class ProductionSite {
       ...servers.addresses,
       'https://store.example.org': this.#store.url,
       'tandem.example.org': 'localhost',
+      '/etc/tandem': path,
     };
     const files = {
       'tandem.yaml': filledIn(withRulesAndAlerts(productionFile(log, 'tandem.yaml')), mine),
