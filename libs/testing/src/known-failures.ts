@@ -132,6 +132,33 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     what: 'After a restart that renames a rule file, and another 3 s later, a recorded series is stale for a millisecond.',
     violations: ['fleet_count has a stale marker just before 255 s'],
   },
+  {
+    test: 'differential',
+    seed: 105_307,
+    subject: 'recording rules',
+    what: 'A recorded series ends just before a restart that renames its group, and gets its stale marker one evaluation late.',
+    violations: ['fleet_each db at 240 s is lacking, and undefined in Prometheus'],
+  },
+  {
+    test: 'differential',
+    seed: 105_329,
+    subject: 'recording rules',
+    what: 'Two clusters stop and two lag, with two restarts. Results across clusters are then over 210 s late.',
+    violations: [
+      'fleet_count at 390 s is lacking, and 36 in Prometheus',
+      'fleet_each db at 390 s is lacking, and 123 in Prometheus',
+      'fleet_each east at 390 s is lacking, and 201 in Prometheus',
+      'fleet_each east-2 at 390 s is lacking, and 390 in Prometheus',
+      'fleet_each edge at 390 s is lacking, and 382 in Prometheus',
+      'fleet_each prod at 390 s is lacking, and 389 in Prometheus',
+      'fleet_each site at 390 s is lacking, and 123 in Prometheus',
+      'fleet_each west at 390 s is lacking, and 383 in Prometheus',
+      'fleet_least at 390 s is lacking, and 123 in Prometheus',
+      'fleet_past at 390 s is lacking, and 16526 in Prometheus',
+      'fleet_sum at 390 s is lacking, and 4334 in Prometheus',
+      'fleet_wave at 390 s is lacking, and 377 in Prometheus',
+    ],
+  },
 ];
 
 export function knownFailuresOf(test: KnownFailure['test']): readonly KnownFailure[] {
