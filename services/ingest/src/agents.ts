@@ -1,7 +1,7 @@
 import { type AgentHeaders, clusterIdOf } from '@tandem/records';
 import type { UnpairedSeries } from '@tandem/remote-write';
 
-import type { SentName } from './senders/removed-names.ts';
+import type { SentName } from './removed-names.ts';
 
 /** What a request shows about single agents. */
 export interface AgentFindings {

@@ -24,7 +24,7 @@ import { type Refusal, refuse } from './refusal.ts';
 import { ReplicaTurns } from './replica-turns.ts';
 import { type NamedSender, sendersOf } from './senders/named-senders.ts';
 import { type Destinations, OtherWriters } from './senders/other-writers.ts';
-import { RemovedNames } from './senders/removed-names.ts';
+import { RemovedNames } from './removed-names.ts';
 import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
 import { type Origin, originOf, SenderSamples } from './senders/sender-samples.ts';
 import type { SeriesLimit } from './series-limit/series-limit.ts';

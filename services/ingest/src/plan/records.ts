@@ -29,7 +29,7 @@ import {
 import { guestsWithTrueEnds, type ScrapedPart } from '../guest-ends.ts';
 import type { RequestPart } from '../guests.ts';
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
-import type { SentName } from '../senders/removed-names.ts';
+import type { SentName } from '../removed-names.ts';
 import type { IngestSettings } from '../settings.ts';
 import { agentNotes, findAgents, isUnpaired } from './agent-records.ts';
 import type { IncomingRequest } from './request.ts';

@@ -167,7 +167,7 @@ export class LaneClocks implements Clocks {
       else if (sender.delayMs <= USUAL_DELAY_MS) exactMs = Math.min(exactMs, atMs - sender.delayMs - MARGIN_MS);
       if (!sender.isBehind(atMs - USUAL_DELAY_MS)) exactMs = Math.min(exactMs, sender.heldFromMs);
       // Recording rules keep the watermark's distance for a while, so that they lose less if the sender returns.
-      const mayReturn = sender.standing !== 'retired' && sender.newestMs + LACKING_MS >= watermarkMs;
+      const mayReturn = sender.isMissed && sender.newestMs + LACKING_MS >= watermarkMs;
       if (isGivenUp && (isUrgent || !mayReturn)) continue;
       if (groups.some((group) => sender.readBy(group).length > 0))
         exactMs = Math.min(exactMs, completeMs, sender.nextMsOf(groups));

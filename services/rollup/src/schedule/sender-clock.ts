@@ -50,6 +50,7 @@ export class SenderClock {
   readonly #gaps = new ScrapeGaps();
   #flow = LIVE;
   #heard = NEVER_HEARD;
+  #firstHeardAtMs: number | undefined;
   /** What dedup has said with its last record. */
   #held: Partial<Pick<Delivery, 'heldFromMs' | 'heldMarkerMs'>> = {};
   /** When one of its queues was last seen to resume with a backlog. */
@@ -70,7 +71,12 @@ export class SenderClock {
 
   /** Whether it is a cluster, whose lane waits for it and whose alerts are held. */
   get hasClock(): boolean {
-    return this.kind !== 'others' && this.standing !== 'ended';
+    return this.kind !== 'others' && this.standing !== 'gone' && this.standing !== 'label';
+  }
+
+  /** Whether its silence is a lack, which may yet be made up for. */
+  get isMissed(): boolean {
+    return this.standing !== 'retired' && this.standing !== 'gone';
   }
 
   /** Whether dedup's clock says that it is sending a backlog. */
@@ -132,6 +138,7 @@ export class SenderClock {
     this.watermarkMs = Math.max(this.watermarkMs, watermarkMs);
     if (!hasSamples(delivery)) return;
     this.standing = 'expected';
+    this.#firstHeardAtMs ??= receivedAtMs;
     if (this.hasBacklog) this.#backlogAtMs = receivedAtMs;
     this.#learnTiming(delivery);
     this.#heard = heardAfter(this.#heard, delivery);
@@ -171,6 +178,12 @@ export class SenderClock {
    */
   isResuming(horizonMs: number): boolean {
     return this.#resumedAtMs !== undefined && horizonMs <= this.#resumedAtMs + QUEUES_APART_MS;
+  }
+
+  /** Checks whether a sample was on its usual way when the sender was still unknown, so that nothing could wait for it. */
+  isAmongFirst(sampleMs: number): boolean {
+    const firstMs = this.#firstHeardAtMs ?? -Infinity;
+    return sampleMs <= firstMs && sampleMs >= firstMs - USUAL_DELAY_MS;
   }
 
   /** Checks whether samples of a backlog have arrived after a time. */
@@ -275,12 +288,12 @@ export class SenderClock {
   }
 
   /**
-   * Returns this sender's selections that a group reads. If the sender has ended or is relieved, it will begin no new
+   * Returns this sender's selections that a group reads. If the sender has no clock any more or is relieved, it will begin no new
    * series, so the group waits only for selections that still expect a sample.
    */
   readBy(group: PlannedGroup): readonly Selection[] {
     const read = this.selections.selectedBy(group);
-    const isDone = this.standing === 'ended' || this.standing === 'relieved';
+    const isDone = this.standing !== 'expected' && this.standing !== 'retired';
     return isDone ? read.filter(({ nextMs }) => nextMs !== Infinity) : read;
   }
 

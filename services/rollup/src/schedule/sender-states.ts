@@ -76,8 +76,8 @@ export function hasCaughtUp(flow: Flow, { atMs, newestMs }: Heard, quietMs: numb
 }
 
 /**
- * Why it may be silent. An operator has said that a `retired` cluster will not come back, and dedup has taken the clock
- * of an `ended` one, or found that it is no cluster.
- * A `relieved` sender has lost series to another. Its next request makes each `expected` again.
+ * Why it may be silent. An operator has said that a `retired` cluster will not come back, and dedup has found that
+ * nobody misses a `gone` one. A `label` is a name that only guests use. A `relieved` sender has lost series to another.
+ * Its next request makes each `expected` again.
  */
-export type Standing = 'expected' | 'retired' | 'ended' | 'relieved';
+export type Standing = 'expected' | 'retired' | 'gone' | 'label' | 'relieved';

@@ -89,7 +89,7 @@ export class Senders {
   }
 
   /** Notes that some senders will not come back. */
-  end(standing: 'retired' | 'ended', isMeant: (sender: SenderClock) => boolean): void {
+  end(standing: 'retired' | 'gone', isMeant: (sender: SenderClock) => boolean): void {
     for (const sender of this.#byKey.values()) {
       if (!isMeant(sender)) continue;
       sender.standing = standing;

@@ -31,7 +31,7 @@ export function noteLacking(due: DueEvaluation, isEphemeral: (name: SenderName) 
 }
 
 function lacks({ group, timeMs, lanes, includes }: DueEvaluation, sender: SenderClock): boolean {
-  if (sender.standing === 'retired' || !sender.isBehind(timeMs) || sender.heardAtMs + LACKING_MS < timeMs) return false;
+  if (!sender.isMissed || !sender.isBehind(timeMs) || sender.heardAtMs + LACKING_MS < timeMs) return false;
   const isRead = sender.hasClock ? sender.readBy(group).length > 0 : sender.nextMsOf([group]) <= timeMs;
   if (!isRead) return false;
   const lane = group.laneScheme.laneOf(sender.name.tenant, sender.name.cluster);

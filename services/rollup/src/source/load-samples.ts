@@ -71,7 +71,7 @@ export function loadRecord(
     };
     const heard = agent === undefined ? ofKey() : ofAgent({ ...headers, agent }, record, present);
     const sender = hear(heard, evaluator, losses);
-    if (headers.noSender !== undefined) sender.standing = 'ended';
+    if (headers.noSender !== undefined) sender.standing = 'label';
     const keyedBy = pair?.cluster ?? singleClusterOf(record.key) ?? '';
     const source = { sender, keyedBy, oldestMs: minTimestampMs, isFill: headers.fill !== undefined };
     return timedReader({ ...source, evaluator, stage, observer, onSelected: () => selected++ });
@@ -114,17 +114,18 @@ export function loadNews(
   losses?: LossFinder,
 ): boolean {
   const { senders } = evaluator;
-  const endPair = (standing: 'retired' | 'ended', clusterId: string | undefined): void => {
+  const endPair = (standing: 'retired' | 'gone', clusterId: string | undefined): void => {
     if (clusterId === undefined) return;
     senders.end(standing, ({ kind, name }) => kind === 'pair' && clusterIdOf(name.tenant, name.cluster) === clusterId);
   };
   endPair('retired', record.headers[HEADER.retired]);
-  endPair('ended', record.headers[HEADER.noSender]);
+  endPair('gone', record.headers[HEADER.noSender]);
   const note = readDedupedNote(record.headers);
   if (note === undefined) return false;
   const { tenant, agent, agentNews } = note;
   if (agentNews === 'ended' || agentNews === 'retired') {
-    senders.end(agentNews, ({ kind, name }) => kind === 'agent' && name.tenant === tenant && name.cluster === agent);
+    const standing = agentNews === 'ended' ? 'gone' : agentNews;
+    senders.end(standing, ({ kind, name }) => kind === 'agent' && name.tenant === tenant && name.cluster === agent);
     return false;
   }
   hear(ofAgent(note, record, present), evaluator, losses);

@@ -43,7 +43,8 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
       // Alerts do not wait for a series that ends, or for a standby, so that is no fault of the cluster.
       const isRoutine = (): boolean => isMarker || isFill || !isMissedBy(evaluation, timeMs, stage.leavesOf(series));
       if (!evaluator.isExact(group) && isRoutine()) continue;
-      if (sender.missedMs.get(group.id) !== evaluatedMs) observer?.incomplete(sender.name);
+      if (sender.missedMs.get(group.id) !== evaluatedMs && !sender.isAmongFirst(timeMs))
+        observer?.incomplete(sender.name);
       sender.missedMs.set(group.id, evaluatedMs);
       if (name === undefined) continue;
       const last = pace.lastOf(series);

@@ -130,7 +130,7 @@ describe('with the Operator’s labels', () => {
   });
 
   const unlabelled = (net: string): Server[] =>
-    stack(net).map(({ labels: { cluster: _, ...labels }, ...rest }) => ({ ...rest, labels }));
+    stack(net).map((server, pod) => ({ ...server, labels: operator(String(pod)) }));
 
   test('they are found without a label cluster', async () => {
     const said = await firstSaid(new Site([...unlabelled('eu'), ...unlabelled('us')], undefined, config), 57);

@@ -132,6 +132,30 @@ describe.each([
   });
 });
 
+test('recording rules catch up after a job with another name has ended without markers, and lack nothing', async () => {
+  const senders = pair((at, show) => [[...show(PROD, ['up', 'x']), ...(at > 110 ? [] : show(DB, ['up', 'x']))]]);
+  const { arrivals } = new Agents([...senders, BYSTANDER]);
+  const stage = new Stage({ rules: { total: 'sum(x)' }, interval: `${SCRAPE_INTERVAL}s`, requests: [], arrivals });
+  await stage.run(async () => {
+    await stage.passTo(330, 5);
+    expect(await stage.progressOf('total')).toBeGreaterThanOrEqual(330 - SCRAPE_INTERVAL);
+    expect(await stage.metrics.render()).not.toContain('tandem_rollup_incomplete_evaluations_total{');
+  });
+});
+
+test('no result is called incomplete because the first scrape of a new cluster was on its way', async () => {
+  const senders = pair((_, show) => [show(PROD, ['up', 'x'])]);
+  const added: Agent = { from: 119, scrape: (at) => [scraped(at, AGENT, ['up', 'x'])], arrival: (at) => at + 5 };
+  const { arrivals } = new Agents([...senders, added, BYSTANDER]);
+  const stage = new Stage({ rules: { total: 'sum(x)' }, interval: `${SCRAPE_INTERVAL}s`, requests: [], arrivals });
+  await stage.run(async () => {
+    await stage.passTo(180, 1);
+    const metrics = await stage.metrics.render();
+    expect(metrics).toMatch(/tandem_rollup_late_samples_total\{.*\} 1/u);
+    expect(metrics).not.toContain('tandem_rollup_incomplete_evaluations_total{');
+  });
+});
+
 test('a pair that dies is missed, although the cluster whose name one of its targets has goes on', async () => {
   const probe = { ...DB, job: 'probe' };
   const watcher = pair((at, show) => (at > 100 ? [] : [[...show(PROD, ['up']), ...show(probe, ['up', 'y'])]]));
