@@ -75,7 +75,10 @@ export class Replicas {
    *
    * @param elected is never gone, even if it sends nothing, as to a shard with series that only a standby has
    */
-  hear({ replica, timestampMs, maxTimestampMs, isUnordered }: ObservedRecord, elected: string | undefined): void {
+  hear(
+    { replica, timestampMs, maxTimestampMs, isUnordered, isGuest }: ObservedRecord,
+    elected: string | undefined,
+  ): void {
     if (maxTimestampMs === undefined) return;
     const beforeMs = this.heardAtMs;
     const nowMs = Math.max(beforeMs, timestampMs);
@@ -84,7 +87,8 @@ export class Replicas {
     sender.heardAtMs = nowMs;
     sender.silentMs = 0;
     sender.highMs = Math.max(sender.highMs, maxTimestampMs);
-    sender.isUnordered = isUnordered === true;
+    // Guests may come from a Prometheus whose replica has the same name as this vmagent.
+    sender.isUnordered = isUnordered === true || (isGuest === true && sender.isUnordered);
     for (const life of this.all) {
       if (life === sender || life.isGone) continue;
       life.silentMs += ActiveTime.counted(nowMs - beforeMs);

@@ -51,12 +51,12 @@ export function observeRecord(state: StreamState, headers: SamplesHeaders, nowMs
   const { pair, span, unordered: isUnordered = false, downTargets } = headers;
   if (pair === undefined || span === undefined) return 0;
   const { stream, replicas, elected } = state;
-  const { replica } = pair;
+  const { replica, isGuest = false } = pair;
   // Any of its samples may be the first of a series.
   state.historyMs = Math.min(state.historyMs, span.minTimestampMs);
   // A shard has no election of its own that would have heard the record.
   if (stream.shard !== undefined)
-    replicas.hear({ replica, timestampMs: nowMs, isUnordered, ...span }, elected?.replica);
+    replicas.hear({ replica, timestampMs: nowMs, isUnordered, isGuest, ...span }, elected?.replica);
   return replicas.report(replica, downTargets);
 }
 

@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { Random, testSeed } from '@tandem/testing';
 
 import { SETTINGS } from '../support/pipeline.ts';
-import { merge, type Request, scrapes, without } from './pair.ts';
+import { merge, type Point, type Request, scrapes, without } from './pair.ts';
 
 // The simulated log adds an abort listener for each wait.
 setMaxListeners(0);
@@ -50,4 +50,24 @@ describe.each([1, 9])('a sender whose queues overtake each other, read by %i ins
 
 test('a series goes on after scrapes that such a sender has really missed', async () => {
   expect((await distancesOf(without(vmagent('a', 0), 100, 130))).filter((distance) => distance > EVERY)).toEqual([35]);
+});
+
+test('a failed scrape is filled although a Prometheus sends guests under the same replica names', async () => {
+  const ofReplica = (replica: string, from: number): Request[] =>
+    Array.from({ length: 7 }, (_, round): Request => {
+      const at = from + 60 * round;
+      const hasFailed = replica === 'a' && round === 4;
+      // vmagent does not align its markers as it does its samples.
+      const sample: Point = hasFailed ? ['load@one', at + 0.001, 'stale'] : ['load@one', at, at];
+      return { at: at + 0.7, replica, unordered: true, points: [sample, ['up@one', at, Number(!hasFailed)]] };
+    });
+  const guests = ['a', 'b'].flatMap((replica) => scrapes(replica, 'watched', { every: 3, from: 5, until: 420 }));
+  const requests = [
+    ...ofReplica('a', 4),
+    ...ofReplica('b', 53),
+    ...guests.map((request): Request => ({ ...request, isGuest: true })),
+  ];
+  const values = (await merge(requests)).get('load@one')?.map(({ value }) => value);
+  expect(values).toContain(293);
+  expect(values).not.toContain('stale');
 });
