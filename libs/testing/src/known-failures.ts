@@ -6,6 +6,12 @@
 // - The standby vmagent renamed a target first, and queries counted it twice for 9 s: `renamed_cores` was 96, not 48.
 // - A counter that differs by replica leapt when the elected vmagent died: the rate of `self_queries_total` was 54, not 1.
 //
+// These fail the release check:
+// - In the long installation, `doctor` names the metrics that the plan's entry for every job cannot aggregate, and the
+//   judge of warnings knows no event for that. The audit can also count one missing sample of cAdvisor as a fault.
+// - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
+// - After a power cut, two samples of a standby came out in place of those of a healthy elected replica.
+//
 // Forward's `aggregates/answers.test.ts` pins one more: a rate is 9 % off if a queue resumes minutes after the others,
 // and its sender drops `up`.
 
