@@ -10,6 +10,8 @@
 // - In the long installation, `doctor` names the metrics that the plan's entry for every job cannot aggregate, and the
 //   judge of warnings knows no event for that. The audit can also count one missing sample of cAdvisor as a fault.
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
+// - With TANDEM_SEED=61702844, `merge/versions.test.ts` counts a job twice for 248 s that the elected replica renames by
+//   a restart, as the plain way does. In `long-windows.test.ts`, a prediction then differs in its eleventh digit.
 // - After a power cut, two samples of a standby came out in place of those of a healthy elected replica.
 //
 // Forward's `aggregates/answers.test.ts` pins one more: a rate is 9 % off if a queue resumes minutes after the others,
@@ -227,6 +229,35 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     subject: 'order',
     what: 'A sample that later requests have overtaken is not put back in order.',
     violations: ['as the only replica: s1 is out of order at 57', 'in a pair: s1 is out of order at 56'],
+  },
+  {
+    test: 'overtaking',
+    seed: 61_702_855,
+    subject: 'order',
+    what: 'After an outage of 20 minutes, a series of a target whose other series come and go loses a part of its backlog.',
+    violations: [
+      'as the only replica: s1 lacks 580,640',
+      'as the only replica: s1 is out of order at 520',
+      'in a pair: s1 lacks 597,640,657,700,717,760,777,820,837,880,897,940,957',
+      'in a pair: s1 is out of order at 520',
+    ],
+  },
+  {
+    test: 'overtaking',
+    seed: 61_702_861,
+    subject: 'order',
+    what: 'Early samples of a series that later requests have overtaken are not put back in order.',
+    violations: [
+      'as the only replica: s0 is out of order at 34,14,19,29,24,34',
+      'in a pair: s0 is out of order at 32,27,22,12,17',
+    ],
+  },
+  {
+    test: 'overtaking',
+    seed: 61_702_889,
+    subject: 'order',
+    what: 'Three samples of a single replica that later requests have overtaken are not put back in order.',
+    violations: ['as the only replica: s3 is out of order at 146,131,176'],
   },
   {
     test: 'differential',
