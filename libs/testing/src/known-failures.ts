@@ -7,8 +7,8 @@
 // - A counter that differs by replica leapt when the elected vmagent died: the rate of `self_queries_total` was 54, not 1.
 //
 // These fail the release check:
-// - In the long installation, `doctor` names the metrics that the plan's entry for every job cannot aggregate, and the
-//   judge of warnings knows no event for that. The audit can also count one missing sample of cAdvisor as a fault.
+// - The long installation asks Tandem to aggregate every job. `doctor` warns of the metrics that it cannot aggregate,
+//   and the test fails on those warnings. The audit can also count one missing sample of cAdvisor as a fault.
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
 // - With TANDEM_SEED=61702844, `merge/versions.test.ts` counts a job twice for 248 s that the elected replica renames by
 //   a restart, as the plain way does. In `long-windows.test.ts`, a prediction then differs in its eleventh digit.

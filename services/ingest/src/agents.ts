@@ -33,10 +33,10 @@ const MAX_REPORTS = 16;
 const ONE_TARGET = [0];
 
 /**
- * Names the single agent that has sent a request (SPEC.md of dedup, "Single agents"). An external label is on every
- * series that has none of its own. A label whose `up` travels with series that lack it, or with the `up` of another, is
- * therefore *shared*: it belongs to targets, or a relay has mixed several senders. A Prometheus is one sender, so of
- * its labels the one with most series stays its name.
+ * Names the single agent that has sent a request (SPEC.md of dedup, "Single agents"). A sender puts its external
+ * `cluster` on every series that has none. So if a request has `up{cluster="a"}` beside series without that label, or
+ * beside `up{cluster="b"}`, ingest calls `a` *shared*: it may be a target's label, or a relay has mixed two senders.
+ * If Prometheus has sent both `a` and `b`, ingest takes the one that has had most series for the external label.
  */
 export class Agents {
   /** By cluster id, in the order of their last `up`. */

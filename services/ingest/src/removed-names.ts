@@ -19,10 +19,10 @@ interface Companion {
 
 /** Its times are those of the server's samples, so a backlog makes no name overdue. */
 interface AccompaniedName {
-  /** Those that have shared a request with it, newest last. */
+  /** The targets that the server has sent in one request with this name, newest last. */
   companions: readonly Companion[];
   seenAtMs: number;
-  /** The longest recent time between two of its requests. */
+  /** The longest recent time between two requests in which the server has sent this name. */
   pauseMs: number;
   toldAtMs: number;
 }
@@ -39,7 +39,7 @@ const BATCH_DEADLINE_MS = 5000;
 const TOLD_FOR_MS = 120_000;
 const MAX_COMPANIONS = 16;
 const MAX_NAMES_OF_SERVER = 1024;
-/** Beyond this, the server that has been quiet for longest is forgotten. */
+/** Ingest tracks this many Prometheus servers. For one more, it forgets the one whose last request is oldest. */
 const MAX_SERVERS = 256;
 
 /**

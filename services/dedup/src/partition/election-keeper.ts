@@ -133,7 +133,7 @@ export class ElectionKeeper {
     this.#follower.agents?.look(transaction);
   }
 
-  /** Takes ingest's note that the Prometheus which sent a name goes on without it. */
+  /** Ingest reports that a Prometheus still sends, but not this name. If the name is overdue, dedup stops missing it. */
   hearRemoval(change: ClusterChange, life: Pick<ClusterLife, 'isRemoved'>): void {
     const { elections, silences } = this.state;
     const state = elections.get(change.clusterId);

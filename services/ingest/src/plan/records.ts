@@ -57,7 +57,7 @@ export interface Plan {
   readonly records: readonly OutgoingRecord[];
   /** Descriptions of the records that splitting produced. It is empty if the request was not split. */
   readonly parts: readonly Part[];
-  /** The clusters and replicas of its series, the largest first. */
+  /** Each cluster and replica that the request has series of. Those with most samples come first. */
   readonly names: readonly SentName[];
   readonly summary: Summary;
   /** True if the request is appended as received, in whichever encoding. */

@@ -17,7 +17,7 @@ export function findNamesakes(copies: readonly Copy[]): readonly (readonly [Copy
   );
 }
 
-/** A load balancer can divide one server's targets too, but hardly those of both replicas in the same way. */
+/** Behind a load balancer one server can look like two, so both replica names must show the same two sets of targets. */
 function withOtherTargets(copies: readonly Copy[]): readonly (readonly [Copy, Copy])[] {
   const apart = apartBy(copies, ({ sampledWith }) => sampledWith);
   const byDivision = groupBy(apart, (two) => two.map(({ sampledWith }) => sampledWith).join(' '));

@@ -288,8 +288,8 @@ export class SenderClock {
   }
 
   /**
-   * Returns this sender's selections that a group reads. If the sender has no clock any more or is relieved, it will begin no new
-   * series, so the group waits only for selections that still expect a sample.
+   * Returns this sender's selections that a group reads. Rollup expects no new series from a sender that is gone, is
+   * only a label, or has lost its series to another. The group then waits only for the samples that are still due.
    */
   readBy(group: PlannedGroup): readonly Selection[] {
     const read = this.selections.selectedBy(group);

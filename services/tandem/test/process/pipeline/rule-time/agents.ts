@@ -20,7 +20,7 @@ export type Labels = Readonly<Record<string, string>>;
 export interface Agent {
   /** Returns the requests of the scrape at a second. */
   readonly scrape: (at: number) => readonly (readonly SeriesInput[])[];
-  /** Unlike a Prometheus, it may relay other senders, and its requests may overtake each other. */
+  /** Sends vmagent's user agent. Tandem then allows for a relay, and for requests that overtake each other. */
   readonly isVmagent?: boolean;
   /** The second of its first scrape. */
   readonly from?: number;
