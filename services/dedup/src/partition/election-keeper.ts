@@ -133,7 +133,7 @@ export class ElectionKeeper {
     this.#follower.agents?.look(transaction);
   }
 
-  /** Ingest reports that a Prometheus still sends, but not this name. If the name is overdue, dedup stops missing it. */
+  /** Ingest reports that a Prometheus still sends, but not this name. If it is overdue, dedup lets it go. */
   hearRemoval(change: ClusterChange, life: Pick<ClusterLife, 'isRemoved'>): void {
     const { elections, silences } = this.state;
     const state = elections.get(change.clusterId);

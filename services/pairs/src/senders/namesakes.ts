@@ -17,7 +17,7 @@ export function findNamesakes(copies: readonly Copy[]): readonly (readonly [Copy
   );
 }
 
-/** Behind a load balancer one server can look like two, so both replica names must show the same two sets of targets. */
+/** Behind a load balancer one server can look like two, so both replicas must show the same two sets of targets. */
 function withOtherTargets(copies: readonly Copy[]): readonly (readonly [Copy, Copy])[] {
   const apart = apartBy(copies, ({ sampledWith }) => sampledWith);
   const byDivision = groupBy(apart, (two) => two.map(({ sampledWith }) => sampledWith).join(' '));
