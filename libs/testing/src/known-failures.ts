@@ -10,8 +10,7 @@
 // - The long installation asks Tandem to aggregate every job. `doctor` warns of the metrics that it cannot aggregate,
 //   and the test fails on those warnings. The audit can also count one missing sample of cAdvisor as a fault.
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
-// - With TANDEM_SEED=61702844, `merge/versions.test.ts` counts a job twice for 248 s that the elected replica renames by
-//   a restart, as the plain way does. In `long-windows.test.ts`, a prediction then differs in its eleventh digit.
+// - With TANDEM_SEED=61702844, a prediction in `long-windows.test.ts` differs in its eleventh digit.
 // - After a power cut, two samples of a standby came out in place of those of a healthy elected replica.
 //
 // Forward's `aggregates/answers.test.ts` pins one more: a rate is 9 % off if a queue resumes minutes after the others,
@@ -229,18 +228,6 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     subject: 'order',
     what: 'A sample that later requests have overtaken is not put back in order.',
     violations: ['as the only replica: s1 is out of order at 57', 'in a pair: s1 is out of order at 56'],
-  },
-  {
-    test: 'overtaking',
-    seed: 61_702_855,
-    subject: 'order',
-    what: 'After an outage of 20 minutes, a series of a target whose other series come and go loses a part of its backlog.',
-    violations: [
-      'as the only replica: s1 lacks 580,640',
-      'as the only replica: s1 is out of order at 520',
-      'in a pair: s1 lacks 597,640,657,700,717,760,777,820,837,880,897,940,957',
-      'in a pair: s1 is out of order at 520',
-    ],
   },
   {
     test: 'overtaking',

@@ -3,6 +3,7 @@ import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 
 import type { ReplicaLife } from '../election/replica-life.ts';
 import type { Replicas } from '../election/replicas.ts';
+import type { Listed } from './sent/listed.ts';
 import { BEAT_MS, DELIVERY_MS, OVERTAKEN_MS, RECENT_MS, SILENCE_MS } from './waits.ts';
 
 export interface MergeSettings {
@@ -82,6 +83,11 @@ export function isBacklog(timestampMs: number, arrivedMs: number): boolean {
   return arrivedMs - timestampMs > DELIVERY_MS;
 }
 
+/** Checks whether a request is a backlog that may have overtaken others. */
+export function isOvertaking(sent: Pick<Listed, 'isUnordered' | 'newestMs' | 'arrivedMs'>): boolean {
+  return sent.isUnordered && isBacklog(sent.newestMs, sent.arrivedMs);
+}
+
 /**
  * Checks whether a stale marker belongs to the scrape of a timestamp. Prometheus gives both the same time. vmagent,
  * which is unordered, aligns the timestamps of samples but not those of markers, so they can differ by a millisecond.
@@ -112,4 +118,9 @@ export function newReachMs({ nowMs, windowMs }: Situation): number {
 /** Returns the log time before which no sample arrived that still waits for a decision, apart from stale markers. */
 export function heldFromMs({ nowMs, windowMs }: Pick<Situation, 'nowMs' | 'windowMs'>): number {
   return nowMs - windowMs - 2 * QUEUES_APART_MS;
+}
+
+/** Returns the log time from which the elected replica's records may have samples that wait. */
+export function electedHeldFromMs(situation: Situation): number {
+  return Math.max(heldFromMs(situation), situation.electedFromMs);
 }

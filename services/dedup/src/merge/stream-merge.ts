@@ -16,7 +16,7 @@ import { finishRelay, relayDue, withoutRelayed } from './relay/relayed-targets.t
 import type { OpenTarget } from './sent/open-target.ts';
 import { type OpenOptions, OpenTargets } from './sent/open-targets.ts';
 import type { PartitionRecords } from './sent/partition-records.ts';
-import { situationOf } from './situation.ts';
+import { electedHeldFromMs, situationOf } from './situation.ts';
 import type { Position, StreamState } from './stream.ts';
 import { SILENCE_MS } from './waits.ts';
 import { type FillOptions, reportFill } from './write/fill-report.ts';
@@ -148,9 +148,11 @@ export class StreamMerge {
     const gate = new ElectedGate(this.#viewAt(elected, position), open, sent, elected.epoch);
     const passing = filter.pass({ ...passage, gate });
     const after = (): Promise<void> | undefined => {
-      if (open.add(sent, entry, passing === undefined ? gate.samples : undefined)) this.#phase = 'waiting';
+      if (open.add(sent, entry, gate.heldKeys, passing === undefined ? gate.samples : undefined))
+        this.#phase = 'waiting';
       if (gate.heldKeys.size === 0) return undefined;
       sent.hasPassed = false;
+      open.noteHeld(gate.heldKeys.keys(), sent.replica, sent.arrivedMs);
       sampleReader.keep(entry);
       return this.#hold(gate, this.#momentAt(elected, { ...position, until: position.offset + 1 }));
     };
@@ -268,11 +270,9 @@ export class StreamMerge {
     this.isReading = true;
     const { supplied, held } = await unsettledTargets(moment);
     const settled = await finishRelay(moment, moment.isElection ? held : [], tickSamples(moment));
-    const keys = withoutRelayed(
-      moment,
-      supplied,
-      [...held].filter((key) => !settled.has(key)),
-    );
+    const waiting = [...held].filter((key) => !settled.has(key));
+    open.noteHeld(waiting, elected.replica, electedHeldFromMs(moment.view.situation));
+    const keys = withoutRelayed(moment, supplied, waiting);
     this.#phase = 'watching';
     await this.#read(moment, keys);
     this.isReading = false;

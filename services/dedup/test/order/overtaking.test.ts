@@ -32,7 +32,7 @@ const PASS: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides
 const RETRY = 66;
 const SEEDS = Array.from({ length: testRuns(12) }, (_, n) => testSeed() + n);
 /** In these stories a series begins just before or during the outage, or is left without an end for many minutes. */
-const RARE_SEEDS = [75_505_582, 75_505_594, 75_505_643, 75_505_648, 31_337_009];
+const RARE_SEEDS = [75_505_582, 75_505_594, 75_505_643, 75_505_648, 31_337_009, 61_702_855];
 
 /** Runs dedup over the requests with some instances in turn, and then lets some seconds pass. */
 async function run(requests: readonly TestRequest[], { instances = 1, seconds = 150, settings = PASS } = {}) {
@@ -165,6 +165,63 @@ describe('a sender whose requests overtake each other', () => {
       expect(failures).toEqual(violations);
     });
   }
+});
+
+describe('a target that is too large for one request', () => {
+  const OUTAGE_FROM = 600;
+  const cases = [['a'], ['a', 'b']].flatMap((replicas) =>
+    [15, 60].flatMap((every) =>
+      [5, 10, 20, 50].flatMap((minutes) =>
+        [10, 200].flatMap((speed) => [0, 3].map((apart) => ({ replicas, every, minutes, speed, apart }))),
+      ),
+    ),
+  );
+
+  test.each(cases)(
+    'keeps the backlog of a series whose first request comes a minute late: %j',
+    async ({ replicas, every, minutes, speed, apart }) => {
+      const until = OUTAGE_FROM + 60 * minutes;
+      const scrapes = Array.from({ length: (until + 600) / every }, (_, n) => n * every + 4);
+      const arrivalOf = (time: number): number =>
+        time < OUTAGE_FROM ? time : Math.max(time, until + Math.round((8 * (time - OUTAGE_FROM)) / speed) / 8);
+      const requests = replicas.flatMap((replica, at) =>
+        scrapes.flatMap((scrape): TestRequest[] => {
+          const time = scrape + 5 * at;
+          const isRetried = scrape >= OUTAGE_FROM && scrape < OUTAGE_FROM + every;
+          const request = { replica, instance: 'i', unordered: true };
+          return [
+            { ...request, at: arrivalOf(time), samples: [['first', time]] },
+            { ...request, at: arrivalOf(time) + (isRetried ? 60 : 0), samples: [['second', time - apart]] },
+          ];
+        }),
+      );
+      for (const instances of [1, 4]) {
+        const storage = await run(requests, { settings: SETTINGS, instances });
+        const times = timesOf(emitted(storage), 'second');
+        const lacking = scrapes.filter((scrape) => !times.some((time) => Math.abs(time - scrape) < every / 2));
+        expect({ lacking, times, rejects: rejected(storage) }).toEqual({
+          lacking: [],
+          times: ascending(times),
+          rejects: [],
+        });
+        expect(times).toHaveLength(scrapes.length);
+      }
+    },
+  );
+
+  test.each([1, 4])(
+    'keeps the first samples of a series that begins in the backlog (%i instances)',
+    async (instances) => {
+      const scrapes = Array.from({ length: 280 }, (_, n) => 15 * n);
+      const begun = scrapes.filter((time) => time > 1500).map((time) => time - 3);
+      const push = (name: string, time: number): TestRequest => {
+        const at = time < OUTAGE_FROM ? time : Math.max(time, 3600 + Math.round((time - OUTAGE_FROM) / 4) / 8);
+        return { at, replica: 'a', instance: 'i', unordered: true, samples: [[name, time]] };
+      };
+      const requests = [...scrapes.map((time) => push('first', time)), ...begun.map((time) => push('second', time))];
+      expect(timesOf(emitted(await run(requests, { settings: SETTINGS, instances })), 'second')).toEqual(begun);
+    },
+  );
 });
 
 test('the backlog of a replica that is in order leaves at the next tick', async () => {

@@ -80,6 +80,7 @@ export async function decideOn(targets: readonly OpenTarget[], moment: Moment, m
       waitingFromMs = Math.min(waitingFromMs, putOffFromMs(key, moment));
       continue;
     }
+    target.trim(view);
     const cohorts = await inTurn(() => target.cohorts(view), options.clock);
     const neighbours = new Neighbours(key, cohorts, view);
     let isUndecided = false;

@@ -3,7 +3,7 @@ import { HOLE_INTERVALS, SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series'
 import { entryOf } from '@tandem/runtime/maps';
 
 import type { RowList } from '../output-view.ts';
-import { isBacklog, isOfScrape, overtakenMs, type Situation } from '../situation.ts';
+import { isOfScrape, isOvertaking, overtakenMs, type Situation } from '../situation.ts';
 import { Part } from './part.ts';
 import { rowNumbersFor } from './row-numbers.ts';
 
@@ -220,7 +220,7 @@ function addScrapes(copies: Map<string, Scrape[]>, part: Part, isZeroPoor: boole
   const { replica, arrivedMs } = sent;
   const scrapes = copies.get(replica) ?? [];
   copies.set(replica, scrapes);
-  const isOvertaking = sent.isUnordered && isBacklog(sent.newestMs, arrivedMs);
+  const arrival = { arrivedMs, isOvertaking: isOvertaking(sent) };
   for (const stretch of part.stretches()) {
     const { from, to, timestampMs, timeMs, isStale } = stretch;
     const kind = isStale
@@ -228,7 +228,7 @@ function addScrapes(copies: Map<string, Scrape[]>, part: Part, isZeroPoor: boole
       : timeMs !== timestampMs || (isZeroPoor && part.hasOnlyZeros(stretch))
         ? 'poor'
         : 'data';
-    addScrape(scrapes, { timeMs, kind, samples: to - from, arrivedMs, isOvertaking }, sent.isUnordered);
+    addScrape(scrapes, { timeMs, kind, samples: to - from, ...arrival }, sent.isUnordered);
   }
 }
 

@@ -1,7 +1,8 @@
 import type { OutputView } from '../output-view.ts';
 import { isWithin, type Reach, widestOf } from '../reach.ts';
-import { heldFromMs, progressOf } from '../situation.ts';
+import { electedHeldFromMs, progressOf } from '../situation.ts';
 import { type Cohort, cohortsOf } from './cohorts.ts';
+import type { Listed } from './listed.ts';
 import { Part } from './part.ts';
 import type { Piece } from './piece.ts';
 
@@ -27,6 +28,8 @@ export class OpenTarget {
   standing: Standing = { kind: 'relayed', samples: 0, isHeld: false };
   /** Whether it has to be decided at the next tick, whatever the standbys send. */
   isUnsettled = false;
+  /** Samples may wait in the records that a replica has sent from a log time on (Unix ms), even beyond the reach. */
+  held: { readonly replica: string; readonly fromMs: number } | undefined;
   /** The memory of its pieces. */
   bytes = 0;
   /** One for each piece, in the order of the log. */
@@ -57,10 +60,26 @@ export class OpenTarget {
     this.#grouped = undefined;
   }
 
-  /** Forgets what is beyond a narrower reach. No decision then depends on how long the target has been open. */
-  trim(reach: Reach): void {
+  /** Takes the reach that the output gives it now. */
+  follow(reach: Reach, { situation }: OutputView): void {
     this.reach = reach;
-    const isKept = ({ piece }: Part): boolean => isWithin(reach, piece.sent);
+    if (this.held === undefined) return;
+    this.held = { ...this.held, fromMs: Math.max(this.held.fromMs, electedHeldFromMs(situation)) };
+  }
+
+  /** Checks whether a record is within its reach, or may have samples of it that wait. */
+  needs(sent: Listed): boolean {
+    if (isWithin(this.reach, sent)) return true;
+    return sent.replica === this.held?.replica && !sent.hasPassed && sent.arrivedMs >= this.held.fromMs;
+  }
+
+  /**
+   * Forgets what is beyond its reach, so that no decision depends on how long the target has been open. It keeps the
+   * samples that wait. In a backlog, the target's other series can get an hour ahead of those within a minute.
+   */
+  trim(view: OutputView): void {
+    const isKept = (part: Part): boolean =>
+      isWithin(this.reach, part.piece.sent) || this.#countHeld([part], view, -Infinity, undefined) > 0;
     if (!this.#parts.every(isKept)) this.#keep(this.#parts.filter(isKept));
   }
 
@@ -91,21 +110,21 @@ export class OpenTarget {
   /** Returns the rows for which the elected replica has recently sent a sample that is newer than their output. */
   heldRows(view: OutputView): ReadonlySet<number> {
     const held = new Set<number>();
-    this.#countHeld(view, -Infinity, held);
+    this.#countHeld(this.#parts, view, -Infinity, held);
     return held;
   }
 
   /** Counts the samples of those rows, or only those that are stamped after a time (Unix ms). */
   heldSamples(view: OutputView, afterMs = -Infinity): number {
-    return this.#countHeld(view, afterMs, undefined);
+    return this.#countHeld(this.#parts, view, afterMs, undefined);
   }
 
-  #countHeld(view: OutputView, afterMs: number, rows: Set<number> | undefined): number {
+  #countHeld(parts: readonly Part[], view: OutputView, afterMs: number, rows: Set<number> | undefined): number {
     const { table, situation } = view;
-    const fromMs = Math.max(heldFromMs(situation), situation.electedFromMs);
+    const fromMs = electedHeldFromMs(situation);
     let replacedMs: number | undefined;
     let samples = 0;
-    for (const part of this.#parts) {
+    for (const part of parts) {
       const { piece } = part;
       if (piece.sent.replica !== situation.elected || piece.sent.arrivedMs < fromMs) continue;
       for (let at = part.firstNew(table); at < piece.length; at++) {

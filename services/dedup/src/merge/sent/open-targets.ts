@@ -76,15 +76,16 @@ export class OpenTargets {
   /**
    * Gives the loaded targets their pieces of the stream's newest record. Returns whether it has any open target.
    *
+   * @param heldKeys the targets of which samples of this record wait
    * @param samples those of its body, if the caller has them
    */
-  add(sent: Listed, entry: ReplicaRecord, samples?: BodySamples): boolean {
+  add(sent: Listed, entry: ReplicaRecord, heldKeys?: ReadonlyMap<number, unknown>, samples?: BodySamples): boolean {
     if (this.all.size === 0 || !sent.runs.keys.some((key) => this.all.has(key))) return false;
     const { sampleReader } = this.#options;
     sampleReader.keep(entry);
     const places = placesIn(sent, (key) => {
       const target = this.all.get(key);
-      return target?.isLoaded === true && isWithin(target.reach, sent);
+      return target?.isLoaded === true && (isWithin(target.reach, sent) || heldKeys?.has(key) === true);
     });
     if (places.length === 0) return true;
     this.#oldestMs = Math.min(this.#oldestMs, sent.oldestMs);
@@ -112,9 +113,15 @@ export class OpenTargets {
         target.unload({ kind: 'queued', sinceMs: nowMs });
         wanted.push(target);
       }
-      target.trim(reach);
+      target.follow(reach, view);
+      if (!this.#isRenumbered) target.trim(view);
     }
     if (wanted.length > 0 || this.#isRenumbered) await this.#load(wanted, { nowMs, until });
+  }
+
+  /** Notes that samples of some targets may wait in the records that a replica has sent from a log time on. */
+  noteHeld(keys: Iterable<number>, replica: string, fromMs: number): void {
+    for (const key of keys) entryOf(this.all, key, () => new OpenTarget(key)).held ??= { replica, fromMs };
   }
 
   /** Opens a target without loading it. */
@@ -182,7 +189,11 @@ export class OpenTargets {
     for (const target of renumbered) target.unload({ kind: 'queued', sinceMs: position.nowMs });
     this.#numbering = this.decoded.targets.numbering;
     const targets = [...renumbered, ...queued];
-    const listed = await this.recent.within(widestOf(targets.map(({ reach }) => reach)), position.until);
+    const reaches = targets.map(({ reach, held }) => ({
+      ...reach,
+      fromMs: Math.min(reach.fromMs, held?.fromMs ?? Infinity),
+    }));
+    const listed = await this.recent.within(widestOf(reaches), position.until);
     const records = mayHaveAnyOf(targets, listed);
     const { admitted, bytes } = this.#admit(targets, records);
     const wanted = new Map(placesOf(admitted, records));
@@ -257,14 +268,11 @@ function mayHaveAnyOf(targets: readonly OpenTarget[], records: readonly Listed[]
   });
 }
 
-/** Yields the records that have samples within the reach of some targets, with the places of those. */
+/** Yields the records that some targets need, with the places of their samples. */
 function* placesOf(targets: readonly OpenTarget[], records: readonly Listed[]): Generator<[Listed, readonly Place[]]> {
-  const reaches = new Map(targets.map(({ key, reach }) => [key, reach]));
+  const byKey = new Map(targets.map((target) => [target.key, target]));
   for (const sent of records) {
-    const places = placesIn(sent, (key) => {
-      const reach = reaches.get(key);
-      return reach !== undefined && isWithin(reach, sent);
-    });
+    const places = placesIn(sent, (key) => byKey.get(key)?.needs(sent) === true);
     if (places.length > 0) yield [sent, places];
   }
 }

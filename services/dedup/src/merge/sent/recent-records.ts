@@ -2,7 +2,7 @@ import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { entryOf } from '@tandem/runtime/maps';
 
 import type { Reach } from '../reach.ts';
-import { isBacklog, overtakenMs, progressOf, type Situation } from '../situation.ts';
+import { isOvertaking, overtakenMs, progressOf, type Situation } from '../situation.ts';
 import { RECENT_MS } from '../waits.ts';
 import { Inventory } from './inventory.ts';
 import type { Listed } from './listed.ts';
@@ -109,8 +109,7 @@ export class RecentRecords {
   awaitsOvertaken(situation: Situation): boolean {
     if (!situation.replicas.some(({ isUnordered }) => isUnordered)) return false;
     return this.since(situation.nowMs - overtakenMs(situation) + 1).some(
-      ({ isUnordered, newestMs, arrivedMs, replica }) =>
-        isUnordered && isBacklog(newestMs, arrivedMs) && progressOf(situation, replica) !== undefined,
+      (sent) => isOvertaking(sent) && progressOf(situation, sent.replica) !== undefined,
     );
   }
 

@@ -7,7 +7,7 @@ import { type Moment, originOf } from '../moment.ts';
 import type { Candidate, Emitted } from '../output-view.ts';
 import { type Cohort, settledMs } from '../sent/cohorts.ts';
 import type { Piece } from '../sent/piece.ts';
-import { isOfScrape } from '../situation.ts';
+import { electedHeldFromMs, isOfScrape, isOvertaking } from '../situation.ts';
 import { BEAT_MS } from '../waits.ts';
 import type { Cause, Emission } from './emission.ts';
 
@@ -76,7 +76,10 @@ export class CohortWriter {
       const isNextScrape = isStale && view.distanceMs(picked) <= HOLE_INTERVALS * scrapeIntervalMs;
       const followsAgent = mayBeOvertaken && timeMs - view.unpairedMsOf(row) <= HOLE_INTERVALS * emitted.intervalMs;
       const mayWait = take.isHeld || (mayBeOvertaken && !isNextScrape && !followsAgent);
-      const verdict = view.admit(picked, mayWait, emitted.intervalMs);
+      // A backlog can leave a series so far behind its cohort that it counts as new, and shows no hole any more.
+      const isLeftBehind =
+        timeMs < emitted.lastMs && timeMs > untilSettledMs && !view.isLive(row) && isOvertaking(picked.piece.sent);
+      const verdict = isLeftBehind ? 'wait' : view.admit(picked, mayWait, emitted.intervalMs);
       if (verdict === 'wait') {
         if (timeMs === timestampMs) waiting.add(row);
         this.waitingFromMs = Math.min(this.waitingFromMs, table.lastMs(row));
@@ -120,6 +123,8 @@ export class CohortWriter {
     if (parts.every((part) => part.fromMs >= untilMs + BEAT_MS)) return [];
     // Timestamps that are far ahead were an episode if the replica has sent correct ones since.
     const correctMs = Math.max(...(copies.get(replica) ?? []).map((one) => (one.kind === 'data' ? one.arrivedMs : 0)));
+    const isOwn = replica === source && replica === view.situation.elected;
+    const heldFromMs = electedHeldFromMs(view.situation);
     const picks: Picked[] = [];
     const unpicked = new Set<number>();
     let replacedMs: number | undefined;
@@ -138,11 +143,13 @@ export class CohortWriter {
         // A timestamp that is far ahead counts as early, but must not overtake the samples before it.
         if (isLater || (timeMs !== timestampMs && unpicked.has(row))) continue;
         // Before a move, a series that only the new source has would stand beside those of the old one.
+        const isRest =
+          sent.arrivedMs >= (isOvertaking(sent) && isOwn ? Math.min(arrivedFromMs, heldFromMs) : arrivedFromMs);
         const isTaken =
           timeMs >= fromMs ||
           (view.isRunning(row)
             ? timeMs > afterMs && (!isStale || source === replica)
-            : sent.arrivedMs >= arrivedFromMs && timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
+            : isRest && timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
         if (isTaken) picks.push({ sent, row, timestampMs, isStale, piece, at });
       }
     }

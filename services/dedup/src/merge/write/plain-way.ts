@@ -5,7 +5,6 @@ import { writeWaited } from '../../output/deduped-output.ts';
 import type { ReplicaRecord } from '../../replica-record.ts';
 import { type Moment, originOf } from '../moment.ts';
 import type { Candidate, OutputView } from '../output-view.ts';
-import { isWithin } from '../reach.ts';
 import type { Listed } from '../sent/listed.ts';
 import { type Place, placesIn } from '../sent/piece.ts';
 import { SILENCE_MS } from '../waits.ts';
@@ -27,7 +26,7 @@ export async function emitPlainly(moment: Moment, maxSamples: number): Promise<v
   const isWaitingIn = (sent: Listed, key: number): boolean => {
     const target = open.all.get(key);
     if (target?.standing.kind !== 'plain' || !target.isUnsettled) return false;
-    return sent.offset >= target.standing.until && isWithin(target.reach, sent);
+    return sent.offset >= target.standing.until && target.needs(sent);
   };
   const records = open.recent
     .since(waiting.length === 0 ? Infinity : electedFromMs)
