@@ -74,6 +74,7 @@ function decide({
       report: 'well',
       isAway: false,
       hasSuccessor: false,
+      hasLostUp: false,
       visitors: [],
       adding: [],
       replacedMs: -Infinity,

@@ -66,6 +66,40 @@ describe.each(Object.entries(RENAMES))('a change of %s', (name, renamed) => {
   });
 });
 
+describe('a job that the elected replica renames in a short restart', () => {
+  const PHASES = [
+    { a: 12.568, b: 2.504 },
+    { a: 1.772, b: 9.834 },
+    { a: 6.816, b: 14.039 },
+  ];
+
+  /** The names decide which series share a queue, and so which of them the standby fills during the restart. */
+  async function renamed(from: string, to: string): Promise<readonly Stored[]> {
+    const loops = PHASES.flatMap((phases, node) =>
+      [from, to].map((job): Loop => ({
+        labels: { job, instance: `10.0.0.${node}` },
+        every: 15,
+        phases,
+        shows: (replica, at) => (at >= (replica === 'a' ? 300 : 540) === (job === to) ? LINES : undefined),
+      })),
+    );
+    const stops = { a: [294, 306] } as const;
+    return (await play({ seconds: 800, loops: [...background(), ...loops], stops, shards: 2 }, 2)).stored;
+  }
+
+  test.each([
+    ['node', 'machines'],
+    ['old', 'new'],
+  ])("does not get the standby's samples as %s once that has followed to %s", async (from, to) => {
+    const old = (await renamed(from, to)).filter(({ labels, value }) => labels['job'] === from && value !== 'stale');
+    expect(old.map(({ at }) => at).filter((at) => at > 330)).toEqual([]);
+  });
+
+  test('ends under its old name if the standby has filled only the `up` of a target', async () => {
+    expect(excess(await renamed('node', 'machines'), 'memory', 3, 700).length).toBeLessThanOrEqual(30);
+  });
+});
+
 describe.each(Object.entries(RENAMES))('a change of %s that is taken back', (name, renamed) => {
   test.each(['a', 'b'] as const)('leaves no second version behind if only %s had it', async (first) => {
     const phases = phasesOf(new Random(testSeed() + name.length), 15);

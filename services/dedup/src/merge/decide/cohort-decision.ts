@@ -18,6 +18,7 @@ import { reportMove } from '../write/move-report.ts';
 import { Comparison, type Verdict } from './comparison.ts';
 import { leftBehind } from './left-behind.ts';
 import { type Choice, mayHaveOvertaken, type Next, nextScrape } from './next-scrape.ts';
+import { lastContestedMs } from './offers.ts';
 
 /** What the decisions of one moment share. */
 export interface Session {
@@ -53,6 +54,8 @@ export class CohortDecision {
   #leftOut = 0;
   /** The source's scrapes up to this time are from its time as a standby, and stay left out. */
   #passedOverMs = -Infinity;
+  /** The chosen replica's scrapes up to this time are contested, and must not come out together with the chosen one. */
+  #contestedMs = -Infinity;
 
   constructor(session: Session, key: number, cohort: Cohort, neighbours: Neighbours) {
     const { moment, emission } = session;
@@ -182,7 +185,10 @@ export class CohortDecision {
     const next = nextScrape(question);
     if (next === 'orphan' && !this.#isOutlived) return undefined;
     if (next === 'orphan') return moment.open.recent.awaitsOvertaken(situation) ? 'wait' : next;
-    return typeof next === 'object' && mayHaveOvertaken(question, this.#known, next) ? 'wait' : next;
+    if (typeof next !== 'object') return next;
+    if (mayHaveOvertaken(question, this.#known, next)) return 'wait';
+    this.#contestedMs = lastContestedMs(question, next);
+    return next;
   }
 
   /**
@@ -227,7 +233,8 @@ export class CohortDecision {
       if (mayHaveOvertaken({ copies, situation: view.situation }, known, { replica, scrape: later })) break;
       untilMs = timeMs;
     }
-    const afterMs = isSource ? this.#passedOverMs : (this.#refused.get(replica) ?? -Infinity);
+    const refusedMs = isSource ? this.#passedOverMs : (this.#refused.get(replica) ?? -Infinity);
+    const afterMs = Math.max(refusedMs, this.#contestedMs);
     const fromMs = isSource && before.isRunning ? Math.max(before.lastMs, afterMs) + 1 : scrape.timeMs;
     const arrivedFromMs = isSource ? this.#restFromMs() : Infinity;
     const waits = this.#writer.take(
@@ -279,7 +286,7 @@ export class CohortDecision {
     if (verdict === 'behind' || this.#refused.get(replica) === Infinity) return undefined;
     const { lacking } = comparison;
     const { timeMs } = scrape;
-    const afterMs = this.#refused.get(replica) ?? -Infinity;
+    const afterMs = Math.max(this.#refused.get(replica) ?? -Infinity, this.#contestedMs);
     const only = { fromMs: timeMs, untilMs: timeMs, afterMs };
     this.#writer.take({ ...only, replica, reason, arrivedFromMs: Infinity, isHeld: false }, emitted);
     this.#describe();

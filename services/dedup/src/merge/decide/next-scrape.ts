@@ -5,7 +5,15 @@ import type { MergeReason } from '@tandem/records';
 import { JITTER, USUAL_SPREAD } from '../evidence/pace.ts';
 import type { Emitted } from '../output-view.ts';
 import { type Scrape, settledMs } from '../sent/cohorts.ts';
-import { dueMs, isBacklog, overtakenMs, type Progress, progressOf, type Situation } from '../situation.ts';
+import {
+  dueMs,
+  electedClockMs,
+  isBacklog,
+  overtakenMs,
+  type Progress,
+  progressOf,
+  type Situation,
+} from '../situation.ts';
 import { BATCHES_MS, DELIVERY_MS, DISCOVERY_MS, SILENCE_MS } from '../waits.ts';
 import { type Facts, hasEndedIt, type Offer, offerOf, type Question } from './offers.ts';
 import { hasTwoInside, isInDoubt, showsSilence, withProven } from './proofs.ts';
@@ -31,6 +39,7 @@ const WITH_ELECTED: readonly Row[] = [
   ['missed', (facts) => firstFitting(withProven(facts))],
   ['ended', (facts) => acrossHole(withProven(facts), true)],
   ['hole', (facts) => acrossHole(withProven(facts), false)],
+  ['orphan', followsUp],
   ['missed', (facts) => (facts.offers.some((offer) => showsSilence(facts, offer)) ? 'wait' : undefined)],
 ];
 
@@ -90,9 +99,22 @@ export function mayHaveOvertaken(
 
 /** Checks whether a cohort's source may never end it, because it is a standby, or was elected and has died. */
 export function mayBeOrphan(emitted: Emitted, { elected }: Situation): boolean {
-  const { isRunning, isSteady, source, intervalMs, seenMs, lastMs } = emitted;
-  // Prometheus never ends a series with timestamps of its own.
-  return isRunning && source !== elected && intervalMs > 0 && isSteady && Math.abs(seenMs - lastMs) <= DELIVERY_MS;
+  return emitted.source !== elected && isDueMarkers(emitted);
+}
+
+/** Checks whether a cohort would get stale markers when it ends. Prometheus never ends timestamps of a series' own. */
+function isDueMarkers({ isRunning, isSteady, intervalMs, seenMs, lastMs }: Emitted): boolean {
+  return isRunning && intervalMs > 0 && isSteady && Math.abs(seenMs - lastMs) <= DELIVERY_MS;
+}
+
+/**
+ * Ends a cohort together with its `up`. While the elected replica restarts with a new name for a target, a standby may
+ * fill only the `up`. When dedup withdraws that, the rest of the scrape must not stay beside its new version.
+ */
+function followsUp({ emitted, elected, offers, situation, signs }: Facts): 'orphan' | undefined {
+  if (elected !== undefined || !signs.hasLostUp || !isDueMarkers(emitted)) return undefined;
+  const isOverdue = electedClockMs(situation) > dueMs(emitted.seenMs, emitted.intervalMs);
+  return isOverdue && offers.some(({ replica }) => signs.rivalOf(replica) === 'lasting') ? 'orphan' : undefined;
 }
 
 /** Returns the first offer that fits, unless the source has data that is no later. Moving would gain nothing then. */

@@ -49,6 +49,15 @@ export function offerOf(question: Question, replica: string): Offer | undefined 
   return scrape && { replica, scrape, fits: fits(scrape) };
 }
 
+/** Returns the time of a standby's last contested scrape before the one that it offers (Unix ms), or −∞. */
+export function lastContestedMs(question: Question, { replica, scrape }: Pick<Offer, 'replica' | 'scrape'>): number {
+  const { emitted, copies, situation, signs } = question;
+  if (replica === situation.elected) return -Infinity;
+  const isContested = (one: Scrape): boolean =>
+    one.timeMs > emitted.lastMs && one.timeMs < scrape.timeMs && signs.isContested(replica, one);
+  return copies.get(replica)?.findLast(isContested)?.timeMs ?? -Infinity;
+}
+
 function isUsable(question: Question, replica: string, scrape: Scrape): boolean {
   const { emitted, situation, signs } = question;
   if (scrape.kind === 'end') return mayEnd(question, replica, scrape);

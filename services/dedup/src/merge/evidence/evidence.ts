@@ -7,7 +7,7 @@ import type { Emitted } from '../output-view.ts';
 import type { Cohort, Scrape } from '../sent/cohorts.ts';
 import type { TargetOrigin } from '../sent/sample-reader.ts';
 import { isBacklog, progressOf } from '../situation.ts';
-import { BATCHES_MS, REMOVAL_INTERVALS, SILENCE_MS } from '../waits.ts';
+import { BATCHES_MS, RECENT_MS, REMOVAL_INTERVALS, SILENCE_MS } from '../waits.ts';
 import { isElectedAway, isSucceeded } from './absence.ts';
 import { Additions } from './additions.ts';
 import { contesting, type Disagreement } from './disagreements.ts';
@@ -65,6 +65,7 @@ export class Evidence {
       report,
       isAway: this.isAway,
       hasSuccessor: isEnd && report === 'failing' && (await this.#hasSuccessor(upKey ?? key, emitted)),
+      hasLostUp: report === 'missed' && this.reports.hasEndedSince(upKey ?? key, emitted.lastMs),
       adding,
       visitors: adding.filter((replica) => this.additions.isVisitor(replica)),
       replacedMs: emitted.lastMs === -Infinity ? this.#moment.view.replacedMs(key) : -Infinity,
@@ -85,7 +86,9 @@ export class Evidence {
     const { arrivedMs } = scrape;
     // The rivals of the present cover a scrape that has just come, which spares most looks at the past.
     if (arrivedMs > this.#moment.view.situation.nowMs - BATCHES_MS) return false;
-    const sinceMs = emitted.seenMs - (emitted.intervalMs || 0);
+    // A standby's scrapes in the output do not show that the elected replica ran the cohort beside anything.
+    const own = cohort.copies.get(this.#moment.elected.replica)?.findLast(({ kind }) => kind !== 'end');
+    const sinceMs = Math.min(emitted.seenMs, own?.arrivedMs ?? emitted.seenMs - RECENT_MS) - (emitted.intervalMs || 0);
     // A standby that stopped just before the elected replica began something has not disagreed on it.
     const isAmong = (all: readonly Disagreement[]): boolean =>
       contesting(all, arrivedMs, sinceMs).some(({ begunMs }) => begunMs <= arrivedMs || this.#wentOn(standby, begunMs));

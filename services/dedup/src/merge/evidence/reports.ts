@@ -82,6 +82,13 @@ export class Reports {
     return this.#open.recent.since(Math.max(nowMs - RECENT_MS, sinceMs)).some(hasZero);
   }
 
+  /** Checks whether all `up` series under a key have ended, each after a time. */
+  hasEndedSince(upKey: number, sinceMs: number): boolean {
+    const { table } = this.#view;
+    const live = this.#view.liveRows(upKey);
+    return live.length > 0 && live.every((row) => table.hasEnded(row) && table.lastMs(row) > sinceMs);
+  }
+
   /** Checks whether the elected replica itself has ended an `up`, and not a standby or dedup. */
   isRemoved(upKey: number, row: number): boolean {
     const { table, situation } = this.#view;

@@ -24,6 +24,8 @@ export interface Signs {
   readonly isAway: boolean;
   /** Whether the elected replica has just begun another target of the same job. */
   readonly hasSuccessor: boolean;
+  /** Whether the `up` of its scrape has ended since its last scrape, although the elected replica has not removed it. */
+  readonly hasLostUp: boolean;
   /** The standbys that may start the cohort although the elected replica shows nothing of its target. */
   readonly adding: readonly string[];
   /** Those of them that belong to another pair and send only guests, so that the elected replica will never follow. */
