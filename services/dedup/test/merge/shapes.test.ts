@@ -8,7 +8,7 @@ import { Random, testSeed } from '@tandem/testing';
 import { NO_HANDOVERS, play, type Played, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Loop, Pair } from '../play/senders.ts';
-import { background, LASTING } from '../play/shapes.ts';
+import { background, containers, LASTING } from '../play/shapes.ts';
 
 // The simulated log adds an abort listener for each wait.
 setMaxListeners(0);
@@ -181,4 +181,23 @@ test.each([
   const { sent, stored } = await play({ seconds: 300, loops, stops: { a: [90, 108] } }, 2, NO_HANDOVERS);
   const isUp = ({ labels }: Stored): boolean => labels['__name__'] === 'up';
   expect(kubeletTimes(stored.filter(isUp), 110)).toEqual(kubeletTimes(sent.a.filter(isUp), 110));
+});
+
+test.each([
+  [1, 3],
+  [3, 1],
+  [2, 10],
+  [10, 2],
+])('failed scrapes of containers at %d s are filled, although a scrape at %d s shares their up', async (own, other) => {
+  const linesAt = containers(new Random(own), 0);
+  const labels = { job: 'kubelet', instance: 'node' };
+  const shows: Loop['shows'] = (replica, at) => (replica === 'a' && at > 150 && at < 195 ? 'down' : linesAt(at));
+  const loops = [
+    ...background(),
+    ...sharingUp([other], [other + 4]),
+    { labels, every: 15, phases: { a: own, b: own + 4 }, shows },
+  ];
+  const { sent, stored } = await play({ seconds: 300, loops }, 2, NO_HANDOVERS);
+  const gapOf = (samples: readonly Stored[]): number => widestGap(named(samples, 'container_cpu_seconds_total'));
+  expect(gapOf(stored)).toBeLessThanOrEqual(gapOf(sent.b) + 4);
 });

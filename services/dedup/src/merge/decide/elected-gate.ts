@@ -215,10 +215,15 @@ export class ElectedGate implements SampleGate {
     const { key, earlier, held } = finding;
     if (sinceMs === undefined || sinceMs === -Infinity || !this.#canFill) return false;
     if ((earlier?.size ?? 0) + held.size > 0) return true;
-    if (finding.report?.[0] !== sinceMs)
-      finding.report = [sinceMs, isUpKey(key) ? 'none' : this.#reports.since(upKeyOf(key), sinceMs)];
+    if (finding.report?.[0] !== sinceMs) finding.report = [sinceMs, this.#reportSince(key, sinceMs)];
     const [, report] = finding.report;
     return report === 'none' ? this.#reports.hasFalteredSince(sinceMs) : report !== 'well' && report !== 'removed';
+  }
+
+  #reportSince(key: number, sinceMs: number): Report {
+    if (isUpKey(key)) return 'none';
+    const report = this.#reports.since(upKeyOf(key), sinceMs);
+    return report === 'well' && this.#reports.mayHideFailure(upKeyOf(key), sinceMs) ? 'failing' : report;
   }
 
   /** Whether a hole can be filled at all: by a standby, or by a request that was overtaken. */

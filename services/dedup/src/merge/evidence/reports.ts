@@ -82,6 +82,19 @@ export class Reports {
     return this.#open.recent.since(Math.max(nowMs - RECENT_MS, sinceMs)).some(hasZero);
   }
 
+  /**
+   * Checks whether one of several scrapes that share an `up` may have failed since a time. The next of the others
+   * overwrites its 0 at once, often in the same request.
+   */
+  mayHideFailure(upKey: number, sinceMs: number): boolean {
+    const view = this.#view;
+    const { elected, nowMs } = view.situation;
+    if (view.liveRows(upKey).every((row) => view.showsInterval(upKey, row))) return false;
+    const mayHaveZero = (sent: Listed): boolean =>
+      sent.replica === elected && sent.hasFailures && sent.runs.keys.includes(upKey);
+    return this.#open.recent.since(Math.max(nowMs - RECENT_MS, sinceMs)).some(mayHaveZero);
+  }
+
   /** Checks whether all `up` series under a key have ended, each after a time. */
   hasEndedSince(upKey: number, sinceMs: number): boolean {
     const { table } = this.#view;

@@ -19,6 +19,8 @@ export class Listed {
   readonly isGuest: boolean;
   /** Whether ingest has seen that none of its stale markers is from a failed scrape. */
   readonly hasTrueEnds: boolean;
+  /** Whether it has an `up` of 0. */
+  readonly hasFailures: boolean;
   readonly runs: TargetRuns;
   /** Its oldest and its newest timestamp. */
   readonly oldestMs: number;
@@ -43,6 +45,7 @@ export class Listed {
     this.isUnordered = headers.unordered === true;
     this.isGuest = readHeader(record.headers, 'guest') === true;
     this.hasTrueEnds = headers.trueEnds === true;
+    this.hasFailures = headers.downTargets.length > 0;
     // A list that has grown keeps spare room, and its copy does not.
     this.runs = { keys: runs.keys.slice(), counts: runs.counts.slice() };
     this.samples = headers.samples;
