@@ -18,10 +18,10 @@ function alertSince(second: number, state: ShippedAlert['state']): Seen {
   };
 }
 
-function findingsAt(second: number, seen: Seen, isTimed = false): readonly string[] {
+function findingsAt(second: number, seen: Seen, isTimed = false, plan = SHORT_PLAN): readonly string[] {
   const events = [{ name: ELECTED_KILLED, fromMs: 60_000, toMs: 70_000 }];
   const checkups = [{ fromMs: second * 1000, toMs: second * 1000, problems: [], alerts: [], ...seen }];
-  return judgeWarnings({ plan: SHORT_PLAN, originMs: 0, events, checkups }, isTimed).findings;
+  return judgeWarnings({ plan, originMs: 0, events, checkups }, isTimed).findings;
 }
 
 describe('the judge of warnings, when the elected replica is down from 60 to 70 s', () => {
@@ -42,6 +42,20 @@ describe('the judge of warnings, when the elected replica is down from 60 to 70 
   ])('finds %s', (_, second, seen) => {
     expect(findingsAt(second, seen)).toHaveLength(1);
   });
+
+  test.each([
+    ['rare_clock_seconds', true, 0],
+    ['rare_clock_seconds', false, 1],
+    ['app_clock_seconds, rare_clock_seconds', true, 1],
+  ])(
+    'judges the warning that %s is too rare to aggregate (with a reduced store: %s)',
+    (names, hasReducedStore, found) => {
+      const problems = [
+        `Target reduced gets a metric raw if it has samples less often than every two minutes: ${names}.`,
+      ];
+      expect(findingsAt(65, { problems }, true, { ...SHORT_PLAN, hasReducedStore })).toHaveLength(found);
+    },
+  );
 
   test('finds lag only on an idle machine', () => {
     const problems = ['The consumer dedup is up to 18s behind, in 1 of 8 partitions of tandem.samples.'];

@@ -45,6 +45,17 @@ const EXPLANATIONS: readonly Explanation[] = [
   },
 ];
 
+/**
+ * The reduced store asks for every job to be aggregated, also those whose metrics the plan has made unfit for it. Doctor
+ * must not pass over them in silence. Each reason is true of the metrics beside it, and of no others.
+ */
+const UNFIT_METRICS: readonly (readonly [reason: string, metric: RegExp])[] = [
+  ['neither metadata nor its name and values show', /^(?:\w+_clock_seconds|app:scraped:seconds)$/u],
+  ['its samples are over a minute older', /^cloud_clock_seconds$/u],
+  ['it has samples less often than every two minutes', /^rare_clock_seconds$/u],
+  ['its samples come at intervals too uneven', /^container_cpu_usage_seconds_total$/u],
+];
+
 const LAG = /The consumer \S+ is up to .+ behind| is behind\.$/u;
 
 /** @param isTimed whether the machine is idle, so that Tandem has no reason to fall behind */
@@ -62,11 +73,20 @@ export function judgeWarnings(
     for (const text of warningsIn(checkup, excuses)) {
       const explanation = explanations.find(({ warning }) => warning.test(text));
       if (explanation !== undefined) excuses.add(explanation.reason);
+      else if (plan.hasReducedStore && namesUnfitMetrics(text))
+        excuses.add('a warning about a metric that is unfit for aggregation');
       else if (!isTimed && LAG.test(text)) excuses.add('a warning about lag on a busy machine');
       else findings.push(`at ${secondsOf(checkup.fromMs, originMs)} s, ${text}`);
     }
   }
   return { findings, excuses };
+}
+
+function namesUnfitMetrics(text: string): boolean {
+  const [, why = '', names = ''] = /^doctor says: Target reduced gets a metric raw if (.+?): (.+)\.$/u.exec(text) ?? [];
+  return UNFIT_METRICS.some(
+    ([reason, metric]) => why.startsWith(reason) && names.split(', ').every((name) => metric.test(name)),
+  );
 }
 
 function warningsIn({ problems, alerts, toMs }: Checkup, excuses: Excuses): readonly string[] {
