@@ -7,8 +7,6 @@
 // - A counter that differs by replica leapt when the elected vmagent died: the rate of `self_queries_total` was 54, not 1.
 //
 // These fail the release check:
-// - In the long installation, the elected replica restarts with renamed targets. If the standby's scrape of that time
-//   has fewer series than the one before, it is not filled, and the audit reports that gap of 30 s.
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
 // - With TANDEM_SEED=61702844, a prediction in `long-windows.test.ts` differs in its eleventh digit.
 // - After a power cut, two samples of a standby came out in place of those of a healthy elected replica.

@@ -71,7 +71,14 @@ function verdictOf({ declared = [], untyped = [], laterMs = 8000, lagMs = 10_000
     choice: {
       replica: 'b',
       reason: 'elected',
-      scrape: { kind: 'data', timeMs, arrivedMs: timeMs + lagMs, samples: series.length, isOvertaking: false },
+      scrape: {
+        kind: 'data',
+        timeMs,
+        arrivedMs: timeMs + lagMs,
+        samples: series.length,
+        markers: 0,
+        isOvertaking: false,
+      },
     },
     parts: [...partsOf('a', series, LAST_MS, 0), ...partsOf('b', series, timeMs, lagMs)],
   });

@@ -25,7 +25,7 @@ function scrapesOf(text = ''): readonly Scrape[] {
   return (text.match(/\S+/gu) ?? []).map((word) => {
     const timeMs = 1000 * Number.parseFloat(word);
     const kind = word.endsWith('!') ? 'end' : word.endsWith('?') ? 'poor' : 'data';
-    return { timeMs, kind, arrivedMs: timeMs, samples: 4, isOvertaking: false };
+    return { timeMs, kind, arrivedMs: timeMs, samples: 4, markers: kind === 'end' ? 4 : 0, isOvertaking: false };
   });
 }
 

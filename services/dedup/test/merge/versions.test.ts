@@ -248,6 +248,23 @@ test('a move does not wait for a series that the new replica has ended a scrape 
   expect(first?.arrivedAt).toBeLessThan(135);
 });
 
+test('a skipped scrape is filled at once, although a series has lived only for the scrape before it', async () => {
+  const state: Loop = {
+    labels: { job: 'state', instance: 'host' },
+    every: 15,
+    phases: { a: 6.2, b: 12.1 },
+    shows: (replica, at) => {
+      if (replica === 'a' && at > 105 && at < 120) return 'skipped';
+      const brief: readonly Line[] = at > 85 && at < 100 ? [['pod_info', { pod: 'brief' }, 1]] : [];
+      return [['nodes', {}, 3], ...brief];
+    },
+  };
+  const { stored } = await play({ seconds: 200, loops: [...background(), state] }, 2, NO_HANDOVERS);
+  const filled = named(stored, 'nodes').find(({ at }) => at > 100);
+  expect(filled?.at).toBe(117.1);
+  expect(filled?.arrivedAt).toBeLessThan(135);
+});
+
 describe('a target that only the standby has', () => {
   const only = (has: (replica: Replica, at: number) => boolean, hasUp = true): Loop => ({
     labels: { job: 'worker', instance: 'pod' },

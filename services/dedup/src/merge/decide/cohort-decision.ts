@@ -249,7 +249,8 @@ export class CohortDecision {
   #isArriving({ replica, scrape }: Choice): boolean {
     const before = this.#cohort.copies.get(replica)?.findLast(({ timeMs }) => timeMs < scrape.timeMs);
     const isRecent = scrape.arrivedMs > this.#session.moment.view.situation.nowMs - QUEUES_APART_MS;
-    return isRecent && before?.kind === 'data' && scrape.samples < Math.min(this.#emitted.series, before.samples);
+    if (!isRecent || before?.kind !== 'data') return false;
+    return scrape.samples < Math.min(this.#emitted.series, before.samples - before.markers);
   }
 
   /** Compares all that a standby and the elected replica have of the cohort, also after the chosen scrape. */

@@ -167,7 +167,8 @@ export class ElectedGate implements SampleGate {
     const distanceMs = this.#view.distanceMs(sample);
     // A series with one sample that is this old would be forgotten before its marker has waited.
     if (distanceMs > RECENT_MS && table.timestampsOf(row).length === 1 && !isWaiting) return 'passes';
-    if (distanceMs > HOLE_INTERVALS * table.intervalMs(row)) return isWaiting ? 'waits' : 'looked-at';
+    const intervalMs = table.intervalMs(row) || this.#view.scrapeIntervalMs(key);
+    if (distanceMs > HOLE_INTERVALS * intervalMs) return isWaiting ? 'waits' : 'looked-at';
     if (!situation.fills || describesScrapes(key) || this.#hasScrapedAt(finding, sample)) {
       return finding.isSupplied === true ? 'waits' : 'passes';
     }

@@ -15,6 +15,8 @@ export interface Scrape {
   /** When the first of its samples arrived, and how many have. */
   readonly arrivedMs: number;
   readonly samples: number;
+  /** How many of those are stale markers. */
+  readonly markers: number;
   /** Whether its request may have overtaken others, and was old when it arrived. */
   readonly isOvertaking: boolean;
 }
@@ -228,7 +230,8 @@ function addScrapes(copies: Map<string, Scrape[]>, part: Part, isZeroPoor: boole
       : timeMs !== timestampMs || (isZeroPoor && part.hasOnlyZeros(stretch))
         ? 'poor'
         : 'data';
-    addScrape(scrapes, { timeMs, kind, samples: to - from, ...arrival }, sent.isUnordered);
+    const samples = to - from;
+    addScrape(scrapes, { timeMs, kind, samples, markers: isStale ? samples : 0, ...arrival }, sent.isUnordered);
   }
 }
 
@@ -240,7 +243,13 @@ function addScrape(scrapes: Scrape[], part: Scrape, isUnordered: boolean): void 
   const known = at < 0 ? undefined : scrapes[at];
   if (known !== undefined && isSame(known)) {
     const { kind, timeMs } = known.kind === 'end' || part.kind === 'data' ? part : known;
-    scrapes[at] = { ...known, kind, timeMs, samples: known.samples + part.samples };
+    scrapes[at] = {
+      ...known,
+      kind,
+      timeMs,
+      samples: known.samples + part.samples,
+      markers: known.markers + part.markers,
+    };
   } else scrapes.splice(at + 1, 0, part);
 }
 
