@@ -8,6 +8,8 @@
 //
 // These fail the release check:
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
+// - In `long-outage.property.test.ts`, a series that begins just at an election lacks its first sample (seed 9044), and
+//   a `scrape_samples_scraped` that two scrapes share gets a fifth more samples than either replica has (10398).
 // - With TANDEM_SEED=61702844, a prediction in `long-windows.test.ts` differs in its eleventh digit.
 // - After a power cut, two samples of a standby came out in place of those of a healthy elected replica.
 //

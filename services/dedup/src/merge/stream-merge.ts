@@ -16,7 +16,7 @@ import { finishRelay, relayDue, withoutRelayed } from './relay/relayed-targets.t
 import type { OpenTarget } from './sent/open-target.ts';
 import { type OpenOptions, OpenTargets } from './sent/open-targets.ts';
 import type { PartitionRecords } from './sent/partition-records.ts';
-import { electedHeldFromMs, situationOf } from './situation.ts';
+import { electedHeldFromMs, heldFromMs, isBacklog, situationOf } from './situation.ts';
 import type { Position, StreamState } from './stream.ts';
 import { SILENCE_MS } from './waits.ts';
 import { type FillOptions, reportFill } from './write/fill-report.ts';
@@ -60,6 +60,8 @@ export class StreamMerge {
   #phase: MergePhase = 'closed';
   /** Whether a replica has been elected since the last tick, and whether its records have waited for that. */
   #election: 'none' | 'plain' | 'with-backlog' = 'none';
+  /** How far the replica that was elected until the last tick had come, if it was in a backlog. Unix ms. */
+  #leftOffMs: number | undefined;
   #surveyedAtMs: number | undefined;
   #arrivals: number;
 
@@ -85,6 +87,8 @@ export class StreamMerge {
     // Strays can arrive under the name of a dead replica, but they are no sign of life.
     const aliveMs = previous?.isLapsed === true ? previous.lastRecordMs : previous?.heardAtMs;
     state.electedFromMs = elected === undefined ? -Infinity : (aliveMs ?? -Infinity);
+    const reachedMs = previous?.reachedMs ?? Infinity;
+    this.#leftOffMs = isBacklog(reachedMs, state.electedFromMs) ? reachedMs : undefined;
     state.elected = elected;
     if (elected !== undefined) state.replicas.expect(elected.replica);
     this.#election = elected === undefined ? 'none' : hasBacklog ? 'with-backlog' : 'plain';
@@ -239,6 +243,7 @@ export class StreamMerge {
     this.#options.state.watermark.setHeld(this.#key, held);
     reportFill(this.#options, this.state, filled, position);
     this.#election = 'none';
+    this.#leftOffMs = undefined;
     if (this.#phase !== 'closed') this.#phase = isWaiting ? 'waiting' : this.#mayFill ? 'watching' : 'closed';
     if (this.#phase === 'closed') {
       this.leftOut = 0;
@@ -265,9 +270,10 @@ export class StreamMerge {
   async #rebuild(elected: SupplyingReplica, position: Position): Promise<void> {
     const { open } = this;
     const { state } = this.#options;
+    this.isReading = true;
+    if (this.#leftOffMs !== undefined) await this.#continueBacklog(elected, this.#leftOffMs, position);
     const moment = this.#momentAt(elected, position);
     for (const target of moment.view.targets.all.values()) target.watchFromMs = -Infinity;
-    this.isReading = true;
     const { supplied, held } = await unsettledTargets(moment);
     const settled = await finishRelay(moment, moment.isElection ? held : [], tickSamples(moment));
     const waiting = [...held].filter((key) => !settled.has(key));
@@ -282,6 +288,20 @@ export class StreamMerge {
       (isLoaded ? pieces[0]?.sent.oldestMs : moment.view.recent(key)?.lastMs) ?? Infinity;
     const oldestMs = [...open.all.values()].reduce((least, target) => Math.min(least, fromMs(target)), Infinity);
     state.watermark.noteHeld(this.#key, oldestMs);
+  }
+
+  /**
+   * Lets a new replica start series from where the one before it left off in a backlog. Its own backlog may have come
+   * first, and the output has nothing of the time by which it was ahead.
+   */
+  async #continueBacklog(elected: SupplyingReplica, leftOffMs: number, position: Position): Promise<void> {
+    const { state, open } = this;
+    const fromMs = heldFromMs(this.#viewAt(elected, position).situation);
+    await open.recent.cover(fromMs, position.until);
+    const first = open.recent
+      .since(fromMs)
+      .find((sent) => sent.replica === elected.replica && sent.newestMs > leftOffMs);
+    state.electedFromMs = Math.min(state.electedFromMs, first?.arrivedMs ?? Infinity);
   }
 
   /** Gives some targets the records within their reach. Returns the moment anew, because the table may be another. */

@@ -38,7 +38,7 @@ export interface StreamState {
   elected: SupplyingReplica | undefined;
   /**
    * The log time from which the elected replica's records may start a series. That is the arrival of the last record
-   * of the replica that was elected before, or `-Infinity`.
+   * of the replica that was elected before, or `-Infinity`. If that one was in a backlog, it is when this one passed it.
    */
   electedFromMs: number;
   /** The emitted samples from this time on show the interval of every live series, Unix ms. */

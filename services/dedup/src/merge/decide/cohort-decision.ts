@@ -10,8 +10,8 @@ import type { Emitted } from '../output-view.ts';
 import type { Cohort, Scrape } from '../sent/cohorts.ts';
 import type { Listed } from '../sent/listed.ts';
 import type { Piece } from '../sent/piece.ts';
-import { heldFromMs } from '../situation.ts';
-import { BATCHES_MS, RECENT_MS, REMOVAL_INTERVALS } from '../waits.ts';
+import { electedHeldFromMs, heldFromMs } from '../situation.ts';
+import { RECENT_MS, REMOVAL_INTERVALS } from '../waits.ts';
 import { CohortWriter } from '../write/cohort-writer.ts';
 import type { Emission } from '../write/emission.ts';
 import { reportMove } from '../write/move-report.ts';
@@ -317,14 +317,12 @@ export class CohortDecision {
 
   /** Returns the log time from which the source's samples may be the rest of scrapes that are in the output. */
   #restFromMs(): number {
-    const { situation, table } = this.#session.moment.view;
+    const { situation } = this.#session.moment.view;
     const { source, lastMs, intervalMs } = this.#emitted;
+    // The first samples of a series can have waited while the others went on.
+    if (source === situation.elected) return electedHeldFromMs(situation);
     const arrivedMs = this.#cohort.copies.get(source)?.find(({ timeMs }) => timeMs === lastMs)?.arrivedMs ?? Infinity;
-    const fromMs = arrivedMs - (intervalMs || 0) / 2;
-    if (source !== situation.elected) return fromMs;
-    const hasMoved = this.#kinds.some((row) => table.sourceChangedMs(row) !== -Infinity);
-    // At a short interval, the first samples of a series can have waited while the others went on.
-    return Math.max(hasMoved ? fromMs : Math.min(fromMs, arrivedMs - BATCHES_MS), situation.electedFromMs);
+    return arrivedMs - (intervalMs || 0) / 2;
   }
 
   #endOrphan(): void {

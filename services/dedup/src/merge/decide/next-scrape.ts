@@ -198,13 +198,15 @@ function endsOnElected({ emitted, elected, signs }: Facts): Offer | undefined {
 }
 
 /** Takes a cohort from a standby if the elected replica has removed it, or may have it under other labels. */
-function withdraw({ emitted, copies, offers, situation, signs }: Facts): 'wait' | 'orphan' | undefined {
+function withdraw({ emitted, copies, offers, elected, situation, signs }: Facts): 'wait' | 'orphan' | undefined {
   const { lastMs, seenMs, intervalMs, source } = emitted;
   const newest = copies.get(situation.elected)?.at(-1);
   const hasIt =
     newest !== undefined && newest.kind !== 'end' && !(newest.timeMs < lastMs - HOLE_INTERVALS * intervalMs);
   const hasEarlier = offers.some(({ scrape }) => scrape.arrivedMs <= situation.electedFromMs);
-  if (hasIt || hasEarlier || signs.report === 'failing') return undefined;
+  // In a backlog, the elected replica may have scraped the cohort again, and removed it only afterwards.
+  const hadItAgain = elected?.scrape.kind === 'data';
+  if (hasIt || hadItAgain || hasEarlier || signs.report === 'failing') return undefined;
   const end = mayBeOrphan(emitted, situation) ? 'orphan' : 'wait';
   if (signs.report === 'removed') return end;
   const rival = signs.isAway ? 'none' : signs.rivalOf(source);

@@ -7,7 +7,7 @@ import { type Moment, originOf } from '../moment.ts';
 import type { Candidate, Emitted } from '../output-view.ts';
 import { type Cohort, settledMs } from '../sent/cohorts.ts';
 import type { Piece } from '../sent/piece.ts';
-import { electedHeldFromMs, isOfScrape, isOvertaking } from '../situation.ts';
+import { isOfScrape, isOvertaking } from '../situation.ts';
 import { BEAT_MS } from '../waits.ts';
 import type { Cause, Emission } from './emission.ts';
 
@@ -123,8 +123,6 @@ export class CohortWriter {
     if (parts.every((part) => part.fromMs >= untilMs + BEAT_MS)) return [];
     // Timestamps that are far ahead were an episode if the replica has sent correct ones since.
     const correctMs = Math.max(...(copies.get(replica) ?? []).map((one) => (one.kind === 'data' ? one.arrivedMs : 0)));
-    const isOwn = replica === source && replica === view.situation.elected;
-    const heldFromMs = electedHeldFromMs(view.situation);
     const picks: Picked[] = [];
     const unpicked = new Set<number>();
     let replacedMs: number | undefined;
@@ -143,13 +141,11 @@ export class CohortWriter {
         // A timestamp that is far ahead counts as early, but must not overtake the samples before it.
         if (isLater || (timeMs !== timestampMs && unpicked.has(row))) continue;
         // Before a move, a series that only the new source has would stand beside those of the old one.
-        const isRest =
-          sent.arrivedMs >= (isOvertaking(sent) && isOwn ? Math.min(arrivedFromMs, heldFromMs) : arrivedFromMs);
         const isTaken =
           timeMs >= fromMs ||
           (view.isRunning(row)
             ? timeMs > afterMs && (!isStale || source === replica)
-            : isRest && timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
+            : sent.arrivedMs >= arrivedFromMs && timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
         if (isTaken) picks.push({ sent, row, timestampMs, isStale, piece, at });
       }
     }
