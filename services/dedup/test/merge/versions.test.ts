@@ -129,8 +129,11 @@ test('a new label on the series alone, whose old versions end late, counts nothi
   expect(endsOf(stored)).toEqual(endsOf(sent.a));
 });
 
-/** With these seeds, dedup looks at the standby's samples with the old labels again after it has elected that replica. */
-const RARE_SEEDS = [1013, 1066];
+/**
+ * With the first two seeds, dedup looks at the standby's samples with the old labels again after it has elected that
+ * replica. With the others, a container's timestamps are even by chance, or one of them comes under both labels.
+ */
+const RARE_SEEDS = [1013, 1066, 11_109, 11_265, 11_592, 11_960];
 const SEEDS = [...RARE_SEEDS, ...Array.from({ length: testRuns(12) }, (_, n) => 1000 * testSeed() + n)];
 
 test.each(SEEDS)(

@@ -84,8 +84,10 @@ export class Evidence {
     mayBeRenamed: boolean,
   ): boolean {
     const { arrivedMs } = scrape;
-    // The rivals of the present cover a scrape that has just come, which spares most looks at the past.
-    if (arrivedMs > this.#moment.view.situation.nowMs - BATCHES_MS) return false;
+    // The rivals of the present cover a scrape that has just come, which spares most looks at the past. A series with
+    // timestamps of its own is no rival, so dedup still looks for those unless a whole failover would have to wait.
+    if (arrivedMs > this.#moment.view.situation.nowMs - BATCHES_MS)
+      return !this.isAway && neighbours.wasReplaced(cohort, standby, scrape);
     // A standby's scrapes in the output do not show that the elected replica ran the cohort beside anything.
     const own = cohort.copies.get(this.#moment.elected.replica)?.findLast(({ kind }) => kind !== 'end');
     const sinceMs = Math.min(emitted.seenMs, own?.arrivedMs ?? emitted.seenMs - RECENT_MS) - (emitted.intervalMs || 0);

@@ -58,7 +58,7 @@ export class Neighbours {
     const lastMs = dataOf(cohort, elected).at(-1)?.timeMs ?? -Infinity;
     return this.#leadsOf(elected, standby).some(({ other, begunMs, untilMs }) => {
       // If the recent records no longer show the old version's end, they do not show the new one's beginning either.
-      const hasReplaced = lastMs === -Infinity || (lastMs < begunMs && begunMs <= timeMs);
+      const hasReplaced = lastMs === -Infinity || (lastMs <= begunMs && begunMs <= timeMs);
       return other !== cohort && hasReplaced && timeMs <= untilMs;
     });
   }
