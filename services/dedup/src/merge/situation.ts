@@ -3,7 +3,6 @@ import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 
 import type { ReplicaLife } from '../election/replica-life.ts';
 import type { Replicas } from '../election/replicas.ts';
-import type { Listed } from './sent/listed.ts';
 import { BEAT_MS, DELIVERY_MS, OVERTAKEN_MS, RECENT_MS, SILENCE_MS } from './waits.ts';
 
 export interface MergeSettings {
@@ -84,7 +83,11 @@ export function isBacklog(timestampMs: number, arrivedMs: number): boolean {
 }
 
 /** Checks whether a request is a backlog that may have overtaken others. */
-export function isOvertaking(sent: Pick<Listed, 'isUnordered' | 'newestMs' | 'arrivedMs'>): boolean {
+export function isOvertaking(sent: {
+  readonly isUnordered: boolean;
+  readonly newestMs: number;
+  readonly arrivedMs: number;
+}): boolean {
   return sent.isUnordered && isBacklog(sent.newestMs, sent.arrivedMs);
 }
 
