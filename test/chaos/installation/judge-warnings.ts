@@ -52,7 +52,8 @@ const EXPLANATIONS: readonly Explanation[] = [
 const UNFIT_METRICS: readonly (readonly [reason: string, metric: RegExp])[] = [
   ['neither metadata nor its name and values show', /^(?:\w+_clock_seconds|app:scraped:seconds)$/u],
   ['its samples are over a minute older', /^cloud_clock_seconds$/u],
-  ['it has samples less often than every two minutes', /^rare_clock_seconds$/u],
+  // Tandem itself has the second one only while a request to the disk is under way.
+  ['it has samples less often than every two minutes', /^(?:rare_clock_seconds|nodejs_active_requests)$/u],
   ['its samples come at intervals too uneven', /^container_cpu_usage_seconds_total$/u],
 ];
 

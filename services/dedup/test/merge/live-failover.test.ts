@@ -5,7 +5,7 @@ import { Random, testRuns, testSeed } from '@tandem/testing';
 
 import { throughService } from '../play/drivers.ts';
 import { play, type Stored } from '../play/play.ts';
-import { named, secondsBetween, widestGap } from '../play/queries.ts';
+import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Line, Loop, Pair, Replica } from '../play/senders.ts';
 import { background, phasesOf } from '../play/shapes.ts';
 import { SETTINGS } from '../support/pipeline.ts';
@@ -100,3 +100,26 @@ describe.each(['Prometheus', 'vmagent'])('series with timestamps of their own, s
     }
   });
 });
+
+/** With this seed, the series with the longest history is in no two evaluations in a row. */
+const ALTERNATING_SEED = 15;
+
+test.each([ALTERNATING_SEED, ...SEEDS])(
+  'the top three of a rule stay three when the elected replica dies (seed %i)',
+  async (seed) => {
+    const random = new Random(seed);
+    const pods = ['p', 'q', 'r', 's', 't', 'u', 'v', 'w'];
+    const draw = (): readonly (readonly string[])[] =>
+      Array.from({ length: 30 }, () => random.shuffled(pods).slice(0, 3));
+    const tops = { a: draw(), b: draw() };
+    const rule: Loop = {
+      every: 15,
+      phases: { a: 4.4, b: 6.6 },
+      hasUp: false,
+      shows: (replica, at) => tops[replica][Math.floor(at / 15)]?.map((pod) => ['pod:top3', { pod }, 1]),
+    };
+    const { stored } = await play({ seconds: 330, loops: [...background(), rule], stops: { a: [206, Infinity] } });
+    const results = named(stored, 'pod:top3');
+    expect(secondsBetween(200, 320).filter((at) => instant(results, at, 'live').length > 3)).toEqual([]);
+  },
+);

@@ -184,13 +184,13 @@ function timelineOf(last: Strand): Timeline {
   const points = new Set<Point>();
   for (let strand: Strand | undefined = last; strand?.point !== undefined; strand = strand.before)
     points.add(strand.point);
-  const data = [...points].filter(({ isStale }) => !isStale).sort((a, b) => a.timestampMs - b.timestampMs);
   const newestMs = new Map<string, number>();
   let stepMs = Infinity;
-  for (const { replica, timestampMs } of data) {
+  for (const { replica, timestampMs, isStale } of [...points].sort((a, b) => a.timestampMs - b.timestampMs)) {
     const distanceMs = timestampMs - (newestMs.get(replica) ?? -Infinity);
-    if (distanceMs >= SHORTEST_INTERVAL_MS) stepMs = Math.min(stepMs, distanceMs);
-    newestMs.set(replica, timestampMs);
+    if (!isStale && distanceMs >= SHORTEST_INTERVAL_MS) stepMs = Math.min(stepMs, distanceMs);
+    // A series that ends and comes back has skipped scrapes, so that distance is not its loop's interval.
+    newestMs.set(replica, isStale ? -Infinity : timestampMs);
   }
   return { points: [...points], stepMs: stepMs === Infinity ? NaN : stepMs };
 }
