@@ -8,8 +8,10 @@
 //
 // These fail the release check:
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
-// - In `long-outage.property.test.ts`, a series that begins just at an election lacks its first sample (seed 9044), and
-//   a `scrape_samples_scraped` that two scrapes share gets a fifth more samples than either replica has (10398).
+// - In `long-outage.property.test.ts`, a series that begins in the outage lacks its first sample (seeds 9044, 11098 and
+//   11259). With 10398, a `scrape_samples_scraped` that two scrapes share has a fifth more samples than either replica.
+// - In `live-failover.test.ts`, the top three of a rule are more than three after a failover (seed 5135).
+// - In `paging.release.ts`, one "resolved" never came when both Tandems were killed while Kafka was away.
 // - With TANDEM_SEED=61702844, a prediction in `long-windows.test.ts` differs in its eleventh digit.
 // - After a power cut, two samples of a standby came out in place of those of a healthy elected replica.
 //
@@ -220,6 +222,53 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
       "lost in c/latency_bucket{j2,1}: 1 of the elected replica's samples did not come out, such as a@349.404=224585.25",
       'query in c/requests_total{j2}: histogram_quantile(0.5, latency_bucket) is 0.964057937 at 349.404, and 0.666666667 on the replicas',
       'live-query in c/requests_total{j2}: a join fails or a bucket counts twice from 410328 until 590533 ms of log time',
+    ],
+  },
+  {
+    test: 'simulation',
+    seed: 73_418_461,
+    subject: 'clocks',
+    what: 'A sample is lost when the clock of a newly elected replica goes back by 25 s.',
+    violations: [
+      "lost in c/requests_total{j0}: 1 of the elected replica's samples did not come out, such as b@460.885=225727",
+      "lost in c/load{j0}: 1 of the elected replica's samples did not come out, such as b@460.885=830",
+    ],
+  },
+  {
+    test: 'simulation',
+    seed: 73_418_649,
+    subject: 'clocks',
+    what: "A counter falls at a failover, because the standby's clock jumped by 40 s during an outage.",
+    violations: ['false-reset in c/requests_total{j0}: a@324.328=1284339 was read before b@304.202=15810'],
+  },
+  {
+    test: 'simulation',
+    seed: 73_418_919,
+    subject: 'clocks',
+    what: "Two samples are lost when the elected replica's clock goes back, while the clock of ingest is an hour ahead.",
+    violations: [
+      "lost in c/requests_total{j0}: 2 of the elected replica's samples did not come out, such as a@292.277=1268751",
+      "lost in c/load{j0}: 2 of the elected replica's samples did not come out, such as a@292.277=589",
+    ],
+  },
+  {
+    test: 'simulation',
+    seed: 73_419_135,
+    subject: 'clocks',
+    what: "A target that was down comes back two scrapes late, because the elected replica's clock jumps just then.",
+    violations: [
+      'gap in c/requests_total{j1}: nothing between a@569.932=stale and b@621.391=471164, despite b@591.335=441108, which arrived at 596.301',
+      "lost in c/latency_bucket{j1,+Inf}: 1 of the elected replica's samples did not come out, such as b@606.418=456191",
+    ],
+  },
+  {
+    test: 'simulation',
+    seed: 73_419_153,
+    subject: 'clocks',
+    what: "A sample is lost when the elected replica's clock goes back by 25 s, with scrapes every second.",
+    violations: [
+      "lost in c/requests_total{j0}: 1 of the elected replica's samples did not come out, such as a@197.36=1172312",
+      "lost in c/load{j0}: 1 of the elected replica's samples did not come out, such as a@197.36=140",
     ],
   },
   {
