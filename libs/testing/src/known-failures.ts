@@ -12,6 +12,7 @@
 //   11259). With 10398, a `scrape_samples_scraped` that two scrapes share has a fifth more samples than either replica.
 // - In `live-failover.test.ts`, the top three of a rule are more than three after a failover (seed 5135).
 // - In `paging.release.ts`, one "resolved" never came when both Tandems were killed while Kafka was away.
+// - In `network.release.ts`, forward once sent the samples of three requests again, where one is allowed.
 // - With TANDEM_SEED=61702844, a prediction in `long-windows.test.ts` differs in its eleventh digit.
 // - After a power cut, two samples of a standby came out in place of those of a healthy elected replica.
 //

@@ -183,7 +183,7 @@ describeWith('Tandem, three brokers, Redis and a store on a network that drops p
   test('work goes on while a broker loses its disk and returns empty', async () => {
     const { process } = await pick('the controller');
     site.run.note('the controller loses its disk');
-    await Promise.all([process.replaceDisk().then(() => process.restart()), site.store.untilCurrent('after the loss')]);
+    await Promise.all([site.cluster.replaceDiskOf(process), site.store.untilCurrent('after the loss')]);
     await site.cluster.untilInSync();
     await site.store.untilCurrent('after it leads again');
     expect(positions.falls).toEqual([]);

@@ -48,9 +48,18 @@ export class KafkaCluster {
 
   /** The active controller. Metadata names any broker as that, so the quorum's own file is read. */
   controller(): Promise<KafkaProcess> {
-    const leads = ({ dataPath }: KafkaProcess, index: number): boolean =>
-      readFileSync(join(dataPath, '__cluster_metadata-0', 'quorum-state'), 'utf8').includes(`"leaderId":${index + 1}`);
-    return until(() => this.nodes.find(leads), { what: 'a controller' });
+    return until(() => this.nodes.find((node) => this.#leaderKnownTo(node) === node), { what: 'a controller' });
+  }
+
+  /**
+   * Kills a node, and starts it again with an empty disk. Kafka exits if its empty node is told that it is the
+   * controller, so the node stays away until the others have elected another.
+   */
+  async replaceDiskOf(node: KafkaProcess): Promise<void> {
+    await node.replaceDisk();
+    const hasMovedOn = (other: KafkaProcess): boolean => (this.#leaderKnownTo(other) ?? node) !== node;
+    await until(() => this.nodes.filter((other) => other !== node).every(hasMovedOn), { what: 'another controller' });
+    await node.restart();
   }
 
   /** The leader of a topic's first partition. */
@@ -79,6 +88,11 @@ export class KafkaCluster {
 
   async stop(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.stop()));
+  }
+
+  #leaderKnownTo({ dataPath }: KafkaProcess): KafkaProcess | undefined {
+    const state = readFileSync(join(dataPath, '__cluster_metadata-0', 'quorum-state'), 'utf8');
+    return this.nodes.find((_, index) => state.includes(`"leaderId":${index + 1}`));
   }
 }
 
