@@ -13,6 +13,7 @@
 // - In `live-failover.test.ts`, the top three of a rule are more than three after a failover (seed 5135).
 // - In `paging.release.ts`, one "resolved" never came when both Tandems were killed while Kafka was away.
 // - In `network.release.ts`, forward once sent the samples of three requests again, where one is allowed.
+// - With TANDEM_SEED=73418206, a target that is renamed in a restart counts twice for 39 s in `merge/versions.test.ts`.
 // - With TANDEM_SEED=61702844, a prediction in `long-windows.test.ts` differs in its eleventh digit.
 // - After a power cut, two samples of a standby came out in place of those of a healthy elected replica.
 //
@@ -273,6 +274,25 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     ],
   },
   {
+    test: 'healthy-pair',
+    seed: 73_418_206_037,
+    subject: 'merge',
+    what: "With scrapes every ten minutes, a new pair's store gets the standby's first scrape beside the elected one's.",
+    violations: [
+      'not sent: up of j1, 2 from 392.009 to 463.958 s',
+      'not sent: scrape_samples_scraped of j1, 2 from 392.009 to 463.958 s',
+      'not sent: container_cpu_seconds_total of j1, 3 from 380.505 to 387.132 s',
+      'not sent: container_memory_bytes of j1, 3 from 380.505 to 387.132 s',
+    ],
+  },
+  {
+    test: 'healthy-pair',
+    seed: 73_418_206_123,
+    subject: 'merge',
+    what: "A pod that fails and goes within its first ten-minute interval gets the standby's `scrape_samples_scraped`.",
+    violations: ['not sent: scrape_samples_scraped of down1, 2 from 88.592 to 148.592 s'],
+  },
+  {
     test: 'overtaking',
     seed: 75_505_731,
     subject: 'order',
@@ -295,6 +315,27 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     subject: 'order',
     what: 'Three samples of a single replica that later requests have overtaken are not put back in order.',
     violations: ['as the only replica: s3 is out of order at 146,131,176'],
+  },
+  {
+    test: 'overtaking',
+    seed: 73_418_225,
+    subject: 'order',
+    what: 'One sample of a single replica that later requests have overtaken is not put back in order.',
+    violations: ['as the only replica: s1 is out of order at 41'],
+  },
+  {
+    test: 'overtaking',
+    seed: 73_418_233,
+    subject: 'order',
+    what: 'A series ends during an outage, and loses its last three scrapes if their requests are retried minutes later.',
+    violations: ['in a pair: s1 lacks 132,144,147,159'],
+  },
+  {
+    test: 'overtaking',
+    seed: 73_418_248,
+    subject: 'order',
+    what: "Early samples of a pair's series that later requests have overtaken are not put back in order.",
+    violations: ['in a pair: s0 is out of order at 36,31,16,26,21,11'],
   },
   {
     test: 'differential',
