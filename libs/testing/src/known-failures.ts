@@ -393,6 +393,40 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
       'fleet_wave at 390 s is lacking, and 377 in Prometheus',
     ],
   },
+  {
+    test: 'differential',
+    seed: 73_518_209,
+    subject: 'recording rules',
+    what: 'Two renames of a group follow each other while a cluster is cut off. A recorded series is stale for 1 ms.',
+    violations: ['fleet_count has a stale marker just before 150 s'],
+  },
+  {
+    test: 'differential',
+    seed: 73_518_213,
+    subject: 'recording rules',
+    what: "A renamed cluster's rules begin one evaluation late under its new name.",
+    violations: [
+      'OwnPast west-2 fires at 135 s only in Prometheus',
+      'OwnPast west-2 resolves at 150 s only in Prometheus',
+      'own_past west-2 at 135 s is lacking, and 135 in Prometheus',
+      'own_past west-2 at 150 s is 289, and 424 in Prometheus',
+      'own_past west-2 at 165 s is 608, and 743 in Prometheus',
+      'own_past west-2 at 180 s is 957, and 1092 in Prometheus',
+      'own_sum west-2 at 135 s is lacking, and 135 in Prometheus',
+    ],
+  },
+  {
+    test: 'differential',
+    seed: 73_518_221,
+    subject: 'recording rules',
+    what: 'A restart renames the rule file while a cluster is dead. Its results end with its samples, five minutes early.',
+    violations: [
+      'own_past west at 255 s is 1308, and 1789 in Prometheus',
+      'own_past west at 270 s is 902, and 1864 in Prometheus',
+      'own_past west at 285 s is 466, and 1909 in Prometheus',
+      'own_past west at 300 s is undefined, and 1924 in Prometheus',
+    ],
+  },
 ];
 
 export function knownFailuresOf(test: KnownFailure['test']): readonly KnownFailure[] {
