@@ -8,12 +8,16 @@
 //
 // These fail the release check:
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
-// - In `long-outage.property.test.ts`, a series that begins in the outage lacks its first sample (seeds 9044, 11098 and
-//   11259). With 10398, a `scrape_samples_scraped` that two scrapes share has a fifth more samples than either replica.
-// - In `live-failover.test.ts`, the top three of a rule are more than three after a failover (seed 5135).
-// - In `paging.release.ts`, one "resolved" never came when both Tandems were killed while Kafka was away.
-// - In `network.release.ts`, forward once sent the samples of three requests again, where one is allowed.
-// - With TANDEM_SEED=73418206, a target that is renamed in a restart counts twice for 39 s in `merge/versions.test.ts`.
+// - If a series begins during a long outage, dedup can leave out its first sample (`long-outage.property.test.ts`,
+//   seeds 9044, 11098 and 11259).
+// - If two scrapes write one `scrape_samples_scraped`, dedup can mix both replicas' samples of it. The store then gets
+//   a fifth more than either replica sent (the same file, seed 10398).
+// - After a failover, a query can find more than three series of a `topk(3, …)` rule (`live-failover.test.ts`, 5135).
+// - `paging.release.ts` kills both instances of Tandem while Kafka is away. In one run, the receiver was never told
+//   that one of its alerts had resolved.
+// - `network.release.ts` lets forward repeat one request after a fault. In one run, it repeated the samples of three.
+// - If the elected replica restarts with a new name for a target, queries can see both names for 39 s. The test allows
+//   30 s (`merge/versions.test.ts`, TANDEM_SEED=73418206).
 // - With TANDEM_SEED=61702844, a prediction in `long-windows.test.ts` differs in its eleventh digit.
 // - After a power cut, two samples of a standby came out in place of those of a healthy elected replica.
 //

@@ -52,8 +52,8 @@ export class KafkaCluster {
   }
 
   /**
-   * Kills a node, and starts it again with an empty disk. Kafka exits if its empty node is told that it is the
-   * controller, so the node stays away until the others have elected another.
+   * Kills a node, empties its disk and starts it again. In between, it waits until the other nodes have elected a new
+   * controller. They would otherwise tell the empty node that it still leads, and Kafka would exit with an error.
    */
   async replaceDiskOf(node: KafkaProcess): Promise<void> {
     await node.replaceDisk();
