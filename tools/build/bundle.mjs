@@ -47,6 +47,7 @@ const { output } = await build({
   // A child process or thread needs a file of its own to start from.
   input: [
     'services/tandem/src/main.ts',
+    'services/tandem/src/process/alerts-thread/alerts-worker.ts',
     'services/tandem/src/process/partitions/partition-worker.ts',
     'services/tandem/src/process/rollup-thread/rollup-worker.ts',
     'services/rule-tools/src/trials/trial-process.ts',

@@ -65,7 +65,7 @@ export interface Metrics {
   read(names: readonly string[]): Promise<ReadonlyMap<string, readonly SeriesValue[]>>;
   /** Returns this thread's own values. */
   readonly values: ValuesOf;
-  /** Makes `read` and `render` include the values of other threads. */
+  /** Makes `read` and `render` include the values of other threads. Each call adds some. */
   include(others: ValuesOf): void;
   /** Renders all metrics in Prometheus' text format. */
   render(): Promise<string>;
@@ -101,7 +101,7 @@ class PromMetrics implements Metrics {
   readonly #collectors: (() => void | Promise<void>)[] = [];
   readonly #cheapCollectors: (() => void | Promise<void>)[] = [];
   readonly #vanished = new VanishedCounts();
-  #others: ValuesOf | undefined;
+  readonly #others: ValuesOf[] = [];
 
   get contentType(): string {
     return this.#registry.contentType;
@@ -139,7 +139,7 @@ class PromMetrics implements Metrics {
   };
 
   include(others: ValuesOf): void {
-    this.#others = others;
+    this.#others.push(others);
   }
 
   async read(names: readonly string[]): Promise<ReadonlyMap<string, readonly SeriesValue[]>> {
@@ -160,7 +160,8 @@ class PromMetrics implements Metrics {
   }
 
   async #joined(names?: readonly string[]): Promise<readonly MetricValues[]> {
-    const [own, others = []] = await Promise.all([this.values(names), this.#others?.(names)]);
+    const [own, ...byThread] = await Promise.all([this.values(names), ...this.#others.map((values) => values(names))]);
+    const others = byThread.flat();
     if (others.length === 0) return own;
     const all = [...own, ...others];
     return joinValues([...all, ...this.#vanished.of(all)]);

@@ -72,6 +72,10 @@ export class ActiveAlertsConfig {
     return [this.#options.file, ...filesMatching(this.#templatePatterns)];
   }
 
+  templatePatterns(): readonly string[] {
+    return this.#templatePatterns;
+  }
+
   secretFiles(): readonly SecretFiles[] {
     return this.#secretFiles;
   }

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { defined } from '@tandem/admin/defined';
 import type { LastGood } from '@tandem/admin/last-good';
 import type { ConditionalLabelDrop } from '@tandem/alertmanager';
-import { type Log, topicName } from '@tandem/log';
+import { type RecordAppender, type RecordReader, topicName } from '@tandem/log';
 import { type Component, onStop, Supervisor } from '@tandem/runtime/lifecycle';
 import { processBudget } from '@tandem/runtime/memory';
 import type { SecretFiles } from '@tandem/runtime/secret-files';
@@ -32,7 +32,7 @@ export const ALERTS_TOPICS = ['alerts', 'silences', 'nflog', 'notifications', 'm
 
 /** The process that the service runs in. */
 interface AlertsHost {
-  readonly log: Log;
+  readonly log: RecordAppender & RecordReader;
   readonly config: {
     readonly stream: { readonly driver: string; readonly kafka: { readonly topic_prefix: string } };
   };
@@ -53,7 +53,9 @@ interface AlertsPartsOptions extends AlertsOptions, AlertsHost {
 export interface AlertsParts {
   /** Lists alertmanager.yml and its templates. */
   readonly files: () => readonly string[];
-  /** Reads them again. It never rejects. */
+  /** Returns the patterns by which it names its templates. */
+  readonly templatePatterns: () => readonly string[];
+  /** Reads the files again. It never rejects. */
   readonly reload: () => Promise<ReloadAnswer>;
   /** Lists the files in which the receivers keep their secrets. */
   readonly secretFiles: () => readonly SecretFiles[];
@@ -122,6 +124,7 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
     ],
     putAlerts: (posted) => service.backend.putAlerts(posted),
     files: () => configuration.files(),
+    templatePatterns: () => configuration.templatePatterns(),
     reload: () => configuration.reload(service),
     secretFiles: () => configuration.secretFiles(),
     dropBeside: (labels) => service.dropBeside(labels),

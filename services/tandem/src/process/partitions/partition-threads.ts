@@ -16,7 +16,10 @@ import { type Load, LOOK_MS, needsDelays, ThreadCount } from '../threads/thread-
 import { type PartitionHost, PartitionThread } from './partition-thread.ts';
 
 export const THREAD_METRICS = {
-  threads: gauge({ name: 'tandem_threads', help: 'Threads that handle samples, which does not count that of rules.' }),
+  threads: gauge({
+    name: 'tandem_threads',
+    help: 'Threads that handle samples, which does not count those of rules and alerts.',
+  }),
   busy: gauge({
     name: 'tandem_thread_busy_ratio',
     help: 'Share of the last seconds in which a thread had work. Thread 1 also serves HTTP.',

@@ -4,7 +4,7 @@ import type { BookSending } from '@tandem/forward';
 import { topicName } from '@tandem/log';
 import { changedKeys, fromCloneable } from '@tandem/runtime/config';
 import { App, onStop } from '@tandem/runtime/lifecycle';
-import { createLogger, createMetrics, type Logger } from '@tandem/runtime/telemetry';
+import { createLogger, createMetrics } from '@tandem/runtime/telemetry';
 import { followSpread } from '@tandem/topics/setup';
 
 import { publishBodyPasses } from '../../setup/log/body-passes.ts';
@@ -12,7 +12,7 @@ import { openLog } from '../../setup/log/drivers.ts';
 import { echoesFullDisk, LogHealth } from '../../setup/log/health.ts';
 import { behindGate, logGate } from '../../setup/log/stream-gate.ts';
 import { VERSION } from '../../version.ts';
-import { joinMainThread } from '../threads/main-thread.ts';
+import { joinMainThread, quieter } from '../threads/main-thread.ts';
 import { dedupParts, forwardParts } from './partition-services.ts';
 import type { PartitionHost, PartitionWorker, ThreadSetup } from './partition-thread.ts';
 
@@ -78,10 +78,4 @@ async function create(setup: ThreadSetup): Promise<Omit<PartitionWorker, 'create
     status: () => dedup?.service.status(),
     metrics: metrics.values,
   };
-}
-
-/** The process says when it has started and stopped. */
-function quieter(logger: Logger): Logger {
-  const debug = logger.debug.bind(logger);
-  return { debug, info: debug, warn: logger.warn.bind(logger), error: logger.error.bind(logger) };
 }

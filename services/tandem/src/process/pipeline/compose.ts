@@ -181,7 +181,7 @@ async function pipelineParts(
     reloadables,
     loadedFiles: options.files?.all ?? [],
     pages: pipelinePages({ ...options, log, isTls, config: current, putAlerts: built.putAlerts }),
-    secretFiles: () => [...clientSecretFiles(current()), ...(security?.secretFiles() ?? []), ...built.secretFiles()],
+    secretFiles: () => [...clientSecretFiles(current()), ...(security?.secretFiles() ?? [])],
   };
 }
 

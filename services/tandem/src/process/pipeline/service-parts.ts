@@ -2,7 +2,6 @@ import type { Instances } from '@tandem/admin/status/instances';
 import type { AlertsParts } from '@tandem/alerts/start';
 import type { Encoding } from '@tandem/remote-write';
 import type { Address } from '@tandem/runtime/config';
-import type { SecretFiles } from '@tandem/runtime/secret-files';
 import type { ReadinessCheck, Route } from '@tandem/runtime/server';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
@@ -70,6 +69,4 @@ export interface BuiltServices extends Required<Pick<ProcessParts, 'beforeServer
   readonly alertsConfig: Reloadable | undefined;
   /** Undefined unless the process runs alerts. */
   readonly putAlerts: AlertsParts['putAlerts'] | undefined;
-  /** Lists the files in which the receivers keep their secrets. */
-  readonly secretFiles: () => readonly SecretFiles[];
 }

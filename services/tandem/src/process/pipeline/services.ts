@@ -58,7 +58,6 @@ export async function createServices(options: ServiceOptions, log: Repartitioned
     rulesLookbackMs: parts.find(({ rulesLookbackMs }) => rulesLookbackMs !== undefined)?.rulesLookbackMs,
     alertsConfig: parts.find(({ alertsConfig }) => alertsConfig !== undefined)?.alertsConfig,
     putAlerts: ofAlerts.putAlerts,
-    secretFiles: () => parts.flatMap(({ secretFiles }) => secretFiles?.() ?? []),
   };
 }
 
@@ -67,18 +66,16 @@ async function alerts(options: ServiceOptions, log: RepartitionedLog): Promise<P
   const { config_file: file } = options.config.alerts;
   if (file === undefined) return {};
   const { createSharedAlerts, tenantLabelDrops } = await import('./alerts.ts');
-  const { dependencies, service, routes, readiness, files, reload, secretFiles, dropBeside, putAlerts } =
-    await createSharedAlerts(options, log, file);
+  const service = await createSharedAlerts(options, log, file);
   const { component, last } = stopConcurrently(service);
   return {
-    failOpen: [...dependencies, component],
+    failOpen: [component],
     last,
-    routes,
-    readiness: { alerts: readiness },
-    onTenants: (changed) => dropBeside(tenantLabelDrops(changed)),
-    alertsConfig: { files, reload },
-    secretFiles,
-    putAlerts,
+    routes: service.routes,
+    readiness: { alerts: () => service.readiness() },
+    onTenants: (changed) => service.dropBeside(tenantLabelDrops(changed)),
+    alertsConfig: service,
+    putAlerts: service.putAlerts,
   };
 }
 

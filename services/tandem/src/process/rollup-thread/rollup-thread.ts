@@ -8,8 +8,8 @@ import type { Metrics } from '@tandem/runtime/telemetry';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { VERSION } from '../../version.ts';
 import { Thread } from '../threads/thread.ts';
-import { lendLog, type LogBorrower, type LogOwner } from './shared-log.ts';
-import { lendTelemetry, type TelemetryOwner } from './shared-telemetry.ts';
+import { lendLog, type LogBorrower, type LogOwner } from '../threads/shared-log.ts';
+import { lendTelemetry, type TelemetryOwner } from '../threads/shared-telemetry.ts';
 
 /** Twice V8's default, so that most of what one partition allocates in an evaluation dies without being copied. */
 const YOUNG_MEGABYTES = 96;

@@ -10,8 +10,8 @@ import { publishBodyPasses } from '../../setup/log/body-passes.ts';
 import { VERSION } from '../../version.ts';
 import { joinMainThread } from '../threads/main-thread.ts';
 import type { RollupHost, RollupWorker, RuleSource } from './rollup-thread.ts';
-import { borrowLog } from './shared-log.ts';
-import { BorrowedMetrics, borrowLogger } from './shared-telemetry.ts';
+import { borrowLog } from '../threads/shared-log.ts';
+import { BorrowedMetrics, borrowLogger } from '../threads/shared-telemetry.ts';
 
 // Rollup's readers of all partitions listen to one abort signal. Node 20 warns of a leak beyond ten listeners.
 setMaxListeners(Infinity);

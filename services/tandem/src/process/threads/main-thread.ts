@@ -1,6 +1,7 @@
 import { parentPort } from 'node:worker_threads';
 
 import { setUpDialing } from '@tandem/runtime/dial';
+import type { Logger } from '@tandem/runtime/telemetry';
 
 import { Bridge, type Methods } from './bridge.ts';
 
@@ -9,4 +10,10 @@ export function joinMainThread<Main extends Methods<Main>>(): Bridge<Main> {
   if (parentPort === null) throw new Error('cannot reach the main thread: this file must run as a thread');
   setUpDialing();
   return new Bridge(parentPort);
+}
+
+/** Returns the logger for the `App` of a thread. The process says when it has started and stopped. */
+export function quieter(logger: Logger): Logger {
+  const debug = logger.debug.bind(logger);
+  return { debug, info: debug, warn: logger.warn.bind(logger), error: logger.error.bind(logger) };
 }

@@ -7,7 +7,7 @@ import { Bridge, type Methods } from './bridge.ts';
 
 interface ThreadOptions {
   /** The file of the bundle with which it starts. */
-  readonly entry: 'partition-worker.js' | 'rollup-worker.js';
+  readonly entry: 'alerts-worker.js' | 'partition-worker.js' | 'rollup-worker.js';
   /** What to say if it fails, as in "cannot evaluate rules: their thread has ended". */
   readonly failure: string;
   /**

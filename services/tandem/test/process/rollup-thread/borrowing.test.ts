@@ -9,12 +9,8 @@ import { counter, createMetrics, gauge, NO_LOGGER } from '@tandem/runtime/teleme
 import { until } from '@tandem/testing';
 import { topicOptions } from '@tandem/topics/setup';
 
-import { borrowLog, lendLog, type LogBorrower, type LogOwner } from '../../../src/process/rollup-thread/shared-log.ts';
-import {
-  BorrowedMetrics,
-  lendTelemetry,
-  type TelemetryOwner,
-} from '../../../src/process/rollup-thread/shared-telemetry.ts';
+import { borrowLog, lendLog, type LogBorrower, type LogOwner } from '../../../src/process/threads/shared-log.ts';
+import { BorrowedMetrics, lendTelemetry, type TelemetryOwner } from '../../../src/process/threads/shared-telemetry.ts';
 import { Bridge } from '../../../src/process/threads/bridge.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
 

@@ -13,7 +13,7 @@ import type { RollupOptions } from '@tandem/rollup';
 import { freeBuffers } from '@tandem/runtime/buffers';
 import { SerialQueue } from '@tandem/runtime/time';
 
-import { type Bridge, type Moved, receivedError, sentError, type SentError } from '../threads/bridge.ts';
+import { type Bridge, type Moved, receivedError, sentError, type SentError } from './bridge.ts';
 
 type SharedLog = RollupOptions['log'];
 

@@ -7,9 +7,10 @@ import type {
   MetricDefinition,
   MetricDefinitions,
   Metrics,
+  RootLogger,
 } from '@tandem/runtime/telemetry';
 
-import { type Bridge, receivedError, type SentError, sentError } from '../threads/bridge.ts';
+import { type Bridge, receivedError, type SentError, sentError } from './bridge.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -29,8 +30,11 @@ interface SharedInstrument {
   remove(labels: Labels): void;
 }
 
-export interface TelemetryOwner {
+export interface LoggerOwner {
   readonly log: (level: LogLevel, fields: LogFields, error: SentError | undefined, message: string) => void;
+}
+
+export interface TelemetryOwner extends LoggerOwner {
   readonly define: (definition: MetricDefinition) => void;
   readonly change: (changes: readonly Change[]) => void;
 }
@@ -39,9 +43,8 @@ export interface TelemetryOwner {
 export function lendTelemetry(logger: Logger, metrics: Metrics, bridge: Pick<Bridge<never>, 'offer'>): () => void {
   const gauges = new Map<string, Map<string, Labels>>();
   const instruments = new Map<string, SharedInstrument>();
-  bridge.offer<TelemetryOwner>({
-    log: (level, fields, error, message) =>
-      logger[level](error === undefined ? fields : { ...fields, error: receivedError(error) }, message),
+  lendLogger(logger, bridge);
+  bridge.offer<Omit<TelemetryOwner, 'log'>>({
     define: (definition) => {
       instruments.set(definition.name, metrics.instruments({ definition }).definition);
       if (definition.type === 'gauge') gauges.set(definition.name, new Map());
@@ -66,12 +69,21 @@ export function lendTelemetry(logger: Logger, metrics: Metrics, bridge: Pick<Bri
   };
 }
 
-export function borrowLogger(bridge: Bridge<TelemetryOwner>): Logger {
+export function lendLogger(logger: Logger, bridge: Pick<Bridge<never>, 'offer'>): void {
+  bridge.offer<LoggerOwner>({
+    log: (level, fields, error, message) =>
+      logger[level](error === undefined ? fields : { ...fields, error: receivedError(error) }, message),
+  });
+}
+
+/** Returns a logger that adds `bound` to every line. The main thread decides which levels are written. */
+export function borrowLogger(bridge: Bridge<LoggerOwner>, bound: LogFields = {}): RootLogger {
   const at =
     (level: LogLevel) =>
     ({ error, ...fields }: LogFields, message: string): void =>
-      bridge.tell('log', level, fields, error === undefined ? undefined : sentError(error), message);
-  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
+      bridge.tell('log', level, { ...bound, ...fields }, error === undefined ? undefined : sentError(error), message);
+  const child = (fields: LogFields): RootLogger => borrowLogger(bridge, { ...bound, ...fields });
+  return { level: 'debug', debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
 }
 
 /** Collects changes to counters and gauges. They are sent before any other message, so no effect overtakes them. */
