@@ -1,6 +1,13 @@
 export { longestLookbackOf } from './files/lookback.ts';
 export { externalOf, readRules, type RollupRules } from './files/read-rules.ts';
-export { aggregatedAs, clusterLabelsOf, perClusterAsIn, readAggregations, readRuleGroups } from './files/rule-files.ts';
+export {
+  aggregatedAs,
+  clusterLabelsOf,
+  perClusterAsIn,
+  perClusterSettings,
+  readAggregations,
+  readRuleGroups,
+} from './files/rule-files.ts';
 export { SetPlanner } from './planner/set-planner.ts';
 export { RULE_SET_METRICS } from './sets/metrics.ts';
 export { RuleSets } from './sets/rule-sets.ts';

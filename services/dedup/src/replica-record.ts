@@ -55,7 +55,7 @@ export function judgedRecord(
   const clusterId = clusterIdOf(tenant, pair.cluster);
   const sizeBytes = headers.snappyBytes ?? value?.length ?? 0;
   const sent = { replica: pair.replica, isResumed: headers.resumed === true };
-  const origin = { isGuest: pair.isGuest === true, targets: headers.targets };
+  const origin = { isGuest: pair.isGuest === true, isLabel: headers.isLabel === true, targets: headers.targets };
   return { tenant, clusterId, timestampMs, samples, sizeBytes, upSamples, downSamples, ...sent, ...origin, ...span };
 }
 

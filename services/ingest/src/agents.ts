@@ -1,108 +1,106 @@
-import { type AgentHeaders, clusterIdOf } from '@tandem/records';
-import type { UnpairedSeries } from '@tandem/remote-write';
+import { isOnlyLabel, type NameRole } from '@tandem/prometheus/series';
+import type { AgentHeaders } from '@tandem/records';
+import { isUpKey, upKeyOf } from '@tandem/remote-write';
 
-import type { SentName } from './removed-names.ts';
-
-/** What a request shows about single agents. */
-export interface AgentFindings {
-  /** For all records of the request's unpaired series, if one agent may have sent them. */
-  readonly sender: (AgentHeaders & { readonly agent: string }) | undefined;
-  /** The values of the cluster label of which dedup is to be told that they name no sender. */
-  readonly shared: readonly string[];
-  /** All values of the cluster label, that of most series first. */
-  readonly names: readonly SentName[];
+/** The series of one request that have one value of the cluster label, and no replica. */
+export interface UnpairedName {
+  /** It is empty for the series without the label. */
+  readonly cluster: string;
+  readonly role: NameRole;
+  /** Whether the name comes from the sender's URL. */
+  readonly isInUrl: boolean;
+  readonly hasUp: boolean;
+  /** The oldest and newest timestamp, Unix ms. With only stale markers they are ∞ and −∞. */
+  readonly oldestMs: number;
+  readonly newestMs: number;
+  /** Returns the keys of their scrape targets, which takes another pass over the series. */
+  readonly targets: () => readonly number[];
 }
 
-interface Shared {
-  shownAtMs: number;
-  reportedAtMs: number;
-  /** The label that was taken for the name of the Prometheus that scrapes this one. */
-  scraper: string | undefined;
-}
+export type Agent = AgentHeaders & { readonly agent: string };
 
-/** A label may become a sender's own, if its configuration changes. */
-const SHARED_FOR_MS = 3_600_000;
-/** Another instance may have taken the label for a sender's meanwhile. */
-const REPORT_EVERY_MS = 60_000;
-/** Beyond this many labels, the one that came longest ago is forgotten. */
-const MAX_LABELS = 10_000;
-/** A relay's request may have thousands of labels. The others are reported with later requests. */
-const MAX_REPORTS = 16;
+/** The agent for which the series of each name count. Names that count for none are left out. */
+export type AgentsByName = ReadonlyMap<string, Agent>;
 
-/** Series without a replica are not told apart by target. */
-const ONE_TARGET = [0];
+/** Each target takes two entries. Beyond this many, those whose `up` came longest ago are forgotten. */
+const MAX_REMEMBERED = 200_000;
+const ANY_NAME = '';
 
 /**
- * Names the single agent that has sent a request (SPEC.md of dedup, "Single agents"). A sender puts its external
- * `cluster` on every series that has none. So if a request has `up{cluster="a"}` beside series without that label, or
- * beside `up{cluster="b"}`, ingest calls `a` *shared*: it may be a target's label, or a relay has mixed two senders.
- * If Prometheus has sent both `a` and `b`, ingest takes the one that has had most series for the external label.
+ * Finds the single agents in a request (SPEC.md of dedup, "Single agents"). Every name that an `up` bears is one. A
+ * request may have several, because a relay has mixed them or a scrape target has the label, and nothing tells which.
  */
 export class Agents {
-  /** By cluster id, in the order of their last `up`. */
-  readonly #shared = new Map<string, Shared>();
-  /** The series that have come from Prometheus with each label. One request says too little. */
-  readonly #totals = new Map<string, number>();
+  /** The names that an `up` has borne, and their targets with and without the name. The newest are last. */
+  readonly #scraped = new Set<string>();
 
   /** Learns from the unpaired series of one request. */
-  find(tenant: string, series: UnpairedSeries, nowMs: number, isFromPrometheus = false): AgentFindings {
-    const all = [...series.byCluster].toSorted(([, a], [, b]) => b.series - a.series);
-    const names = all.map(([cluster, { hasUp }]) => ({ cluster, replica: '', targets: ONE_TARGET, hasUp }));
-    const scraped = all.filter(([cluster, { hasUp }]) => cluster !== '' && hasUp).map(([cluster]) => cluster);
-    const isMixed = series.byCluster.has('') || scraped.length > 1;
-    const hasOneName = isFromPrometheus && !series.byCluster.has('');
-    const scraper = hasOneName ? this.#largest(tenant, series, scraped) : undefined;
-    const shared: string[] = [];
-    for (const cluster of scraped) {
-      const id = clusterIdOf(tenant, cluster);
-      // It has outgrown the label that was taken for the server's name.
-      if (cluster === scraper && scraped.includes(this.#shared.get(id)?.scraper ?? '')) this.#shared.delete(id);
-      const known = this.#noteUp(id, isMixed && cluster !== scraper, nowMs);
-      if (known === undefined) continue;
-      if (isMixed && cluster !== scraper) known.scraper = scraper;
-      if (Math.abs(nowMs - known.reportedAtMs) < REPORT_EVERY_MS || shared.length === MAX_REPORTS) continue;
-      known.reportedAtMs = nowMs;
-      shared.push(cluster);
+  find(tenant: string, names: readonly UnpairedName[]): AgentsByName {
+    for (const name of names) if (name.hasUp && !name.isInUrl) this.#remember(tenant, name);
+    const senders = this.#sendersAmong(tenant, names);
+    const [only] = senders;
+    // An agent puts its name on every series that has none, so series without one show that there is another sender.
+    if (only !== undefined && senders.length === 1 && names.every(({ cluster }) => cluster !== '')) {
+      const agent = agentOf(only, names, this.#isAnnounced(tenant, only));
+      return new Map(names.map(({ cluster }) => [cluster, agent]));
     }
-    const agent = scraper ?? (isMixed ? undefined : (scraped[0] ?? all[0]?.[0]));
-    if (agent === undefined || this.#sharedAt(clusterIdOf(tenant, agent), nowMs) !== undefined)
-      return { sender: undefined, shared, names };
-    if (series.oldestMs === Infinity) return { sender: { agent, agentNews: 'leaving' }, shared, names };
-    const sender = { agent, agentFromMs: series.oldestMs, agentUntilMs: series.newestMs };
-    return { sender: scraped.length > 0 ? { ...sender, agentNews: 'up' } : sender, shared, names };
+    // The markers of a failed scrape may be all that a name has here, so only that of an `up` says that it is leaving.
+    const heard = senders.filter(({ hasUp, oldestMs }) => hasUp || oldestMs !== Infinity);
+    return new Map(heard.map((name) => [name.cluster, agentOf(name, [name], this.#isAnnounced(tenant, name))]));
   }
 
-  /** Checks whether a label is that of some targets, whose Prometheus has another name. */
-  isOfTargets(tenant: string, cluster: string, nowMs: number): boolean {
-    return this.#sharedAt(clusterIdOf(tenant, cluster), nowMs)?.scraper !== undefined;
+  /** An exporter's series may have the name of any cluster. Among others, a name therefore needs a target of its own. */
+  #sendersAmong(tenant: string, names: readonly UnpairedName[]): readonly UnpairedName[] {
+    const possible = names.filter(({ cluster, role }) => cluster !== '' && !isOnlyLabel(role));
+    if (names.length === 1) return possible;
+    const proven = possible.filter((name) => this.#isAnnounced(tenant, name) || this.#hasOwnTarget(tenant, name));
+    if (proven.length > 0) return proven;
+    // The results of rules have no target. They count for a cluster if the request has no other.
+    const known = possible.filter(({ cluster }) => this.#scraped.has(entryOf(tenant, cluster)));
+    return known.length === 1 ? known.filter((name) => !this.#hasScrapedTarget(tenant, name)) : [];
   }
 
-  /** Counts a request's series, and returns the one of some labels that has had most. */
-  #largest(tenant: string, { byCluster }: UnpairedSeries, labels: readonly string[]): string | undefined {
-    const totalOf = (cluster: string): number => this.#totals.get(clusterIdOf(tenant, cluster)) ?? 0;
-    for (const [cluster, { series }] of byCluster)
-      setNewest(this.#totals, clusterIdOf(tenant, cluster), totalOf(cluster) + series);
-    return labels.toSorted((a, b) => totalOf(b) - totalOf(a) || Number(a > b) - Number(a < b))[0];
+  /** A declared cluster needs no `up`. But if it sends any, or these targets have one, only that speaks for a sender. */
+  #isAnnounced(tenant: string, name: UnpairedName): boolean {
+    if (name.hasUp || name.isInUrl) return true;
+    if (name.role !== 'cluster' || this.#scraped.has(entryOf(tenant, name.cluster))) return false;
+    return !this.#hasScrapedTarget(tenant, name);
   }
 
-  /** Returns what is known of a label, if it is shared. */
-  #noteUp(clusterId: string, isShown: boolean, nowMs: number): Shared | undefined {
-    const before = this.#sharedAt(clusterId, nowMs);
-    if (before === undefined && !isShown) return undefined;
-    const known = before ?? { shownAtMs: nowMs, reportedAtMs: -Infinity, scraper: undefined };
-    if (isShown) known.shownAtMs = nowMs;
-    setNewest(this.#shared, clusterId, known);
-    return known;
+  #hasOwnTarget(tenant: string, { cluster, targets }: UnpairedName): boolean {
+    return targets().some((key) => this.#scraped.has(entryOf(tenant, cluster, key)));
   }
 
-  #sharedAt(clusterId: string, nowMs: number): Shared | undefined {
-    const known = this.#shared.get(clusterId);
-    return known !== undefined && nowMs < known.shownAtMs + SHARED_FOR_MS ? known : undefined;
+  #hasScrapedTarget(tenant: string, { targets }: UnpairedName): boolean {
+    return targets().some((key) => this.#scraped.has(entryOf(tenant, ANY_NAME, key)));
+  }
+
+  #remember(tenant: string, { cluster, targets }: UnpairedName): void {
+    const ofTargets = targets()
+      .filter(isUpKey)
+      .flatMap((key) => [entryOf(tenant, cluster, key), entryOf(tenant, ANY_NAME, key)]);
+    for (const entry of [...ofTargets, entryOf(tenant, cluster)]) {
+      this.#scraped.delete(entry);
+      this.#scraped.add(entry);
+    }
+    for (const oldest of this.#scraped) {
+      if (this.#scraped.size <= MAX_REMEMBERED) return;
+      this.#scraped.delete(oldest);
+    }
   }
 }
 
-function setNewest<Value>(byLabel: Map<string, Value>, clusterId: string, value: Value): void {
-  byLabel.delete(clusterId);
-  const [oldest = ''] = byLabel.set(clusterId, value).keys();
-  if (byLabel.size > MAX_LABELS) byLabel.delete(oldest);
+/** @param key a key of the target's series. Without one, the entry stands for the name alone. */
+function entryOf(tenant: string, cluster: string, key?: number): string {
+  return `${tenant}\n${key === undefined ? '' : upKeyOf(key)}\n${cluster}`;
+}
+
+/** @param sent all that the agent has in the request */
+function agentOf(own: UnpairedName, sent: readonly UnpairedName[], isAnnounced: boolean): Agent {
+  const agent = own.cluster;
+  const agentFromMs = sent.reduce((leastMs, { oldestMs }) => Math.min(leastMs, oldestMs), Infinity);
+  const agentUntilMs = sent.reduce((mostMs, { newestMs }) => Math.max(mostMs, newestMs), -Infinity);
+  const hasEnded = agentFromMs === Infinity || (own.hasUp && own.oldestMs === Infinity);
+  if (hasEnded) return { agent, agentNews: 'leaving' };
+  return { agent, agentFromMs, agentUntilMs, ...(isAnnounced && { agentNews: 'up' }) };
 }

@@ -1,5 +1,5 @@
 import { LogError, type OutgoingRecord, type RecordAppender, type RecordReader } from '@tandem/log';
-import { ArrivalClock, type ClockReading } from '@tandem/prometheus/series';
+import { ArrivalClock, type ClockReading, isOnlyLabel } from '@tandem/prometheus/series';
 import { isValidTenant, MAX_RECORD_BYTES, TENANT_RULE } from '@tandem/records';
 import { type Encoding, inflateSnappy, type Protocol, type Summary } from '@tandem/remote-write';
 import type { BodyRefusal, HttpRequest, HttpResponse } from '@tandem/runtime/server';
@@ -15,18 +15,17 @@ import { readLastTimes } from './last-times.ts';
 import { ActiveTenants, limitsOf } from './limits.ts';
 import type { IngestMetrics } from './metrics.ts';
 import { NewestSamples } from './newest-samples.ts';
-import { noteToHome } from './plan/agent-records.ts';
 import { planRequest, withDropped } from './plan/plan.ts';
 import type { PartialRefusal, Plan, PlanSettings } from './plan/records.ts';
 import { type IncomingRequest, parseNamedPair, scanRequest } from './plan/request.ts';
 import { type Admission, RateLimiter } from './rate-limiter.ts';
 import { type Refusal, refuse } from './refusal.ts';
 import { ReplicaTurns } from './replica-turns.ts';
+import { DoubtfulNames } from './senders/doubtful-names.ts';
 import { type NamedSender, sendersOf } from './senders/named-senders.ts';
 import { type Destinations, OtherWriters } from './senders/other-writers.ts';
-import { RemovedNames } from './removed-names.ts';
 import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
-import { type Origin, originOf, SenderSamples } from './senders/sender-samples.ts';
+import { originOf, SenderSamples } from './senders/sender-samples.ts';
 import type { SeriesLimit } from './series-limit/series-limit.ts';
 import type { IngestSettings, TenantSettings } from './settings.ts';
 import { tenantOfStore } from './write-paths.ts';
@@ -93,7 +92,7 @@ export class Intake {
   readonly #senders = new SenderSamples();
   readonly #guests = new Guests();
   readonly #agents = new Agents();
-  readonly #removedNames = new RemovedNames();
+  readonly #doubtful: DoubtfulNames;
   readonly #rate = new RateLimiter();
   readonly #tenants = new ActiveTenants();
   readonly #newest = new NewestSamples();
@@ -115,6 +114,7 @@ export class Intake {
     this.#options = options;
     this.#logger = throttleLogger(options.logger);
     this.#steadyNow = neverBack(options.now, options.clock);
+    this.#doubtful = new DoubtfulNames(options.settings.roleOf);
     this.#counters = new KnownCounters(options.metrics);
     this.#others = new OtherWriters(options.destinations ?? (() => NOWHERE), options.now());
     this.#queue = new FairQueue(options.clock, options.settings.maxInflightBytes);
@@ -133,6 +133,7 @@ export class Intake {
     const { metrics, now } = this.#options;
     this.#newest.collectTenants(metrics.tenants, this.#steadyNow());
     this.#senders.collect(metrics.sampledSenders, now());
+    this.#doubtful.collect(metrics.doubtfulNames, this.#steadyNow());
     this.#others.collect(metrics, now());
   }
 
@@ -184,7 +185,6 @@ export class Intake {
       body: decoded.body,
       receivedAtMs,
       isResuming: steadyMs - this.#resumedAtMs < RESUMING_MS,
-      isFromPrometheus: request.headers['user-agent']?.startsWith('Prometheus/') === true,
       sampler: this.#senders.samplerOf(origin),
       onInflated: (data: Uint8Array): void => {
         seen.hasRoutes = this.#others.isMarked(decoded.protocol, data, receivedAtMs);
@@ -216,7 +216,7 @@ export class Intake {
     // What our own rules have done must not be reported as the sender's mistake.
     const removed = removedLabels(plan);
     for (const role of removed ?? []) this.#options.metrics.removedLabel.inc({ label: labels[`${role}Label`] });
-    const isOfTargets = lacks === 'replica' && this.#agents.isOfTargets(tenant, identity.cluster ?? '', receivedAtMs);
+    const isOfTargets = lacks === 'replica' && isOnlyLabel(settings.roleOf(identity.cluster ?? ''));
     const isNoted = removed === undefined && !isOfTargets;
     const note = isNoted ? this.#notes.noteOf(identity, tenant, receivedAtMs, settings) : undefined;
     const failed = await this.#append(plan, decoder.name);
@@ -225,7 +225,7 @@ export class Intake {
       admission.refund();
       return failed;
     }
-    if (incoming.isFromPrometheus) this.#tellRemovedNames(origin, planned, receivedAtMs, settings);
+    this.#doubtful.observe(tenant, planned.names, steadyMs);
     this.#newest.observe(tenant, plan, steadyMs);
     this.#others.observe(tenant, plan.summary, receivedAtMs);
     if (seen.hasRoutes) this.#others.read(incoming);
@@ -289,14 +289,6 @@ export class Intake {
     }
   }
 
-  #tellRemovedNames({ tenant, address }: Origin, plan: Plan, receivedAtMs: number, settings: PlanSettings): void {
-    const { maxTimestampMs } = plan.summary;
-    if (maxTimestampMs === undefined) return;
-    const names = this.#removedNames.after(`${tenant}\n${address}`, plan.names, maxTimestampMs);
-    const notes = names.map((agent) => noteToHome({ tenant, receivedAtMs, agent, agentNews: 'removed' }, settings));
-    if (notes.length > 0) this.#appendNotes(notes);
-  }
-
   /** Appends in the background, so that the response does not depend on the partitions of the notes. */
   #appendNotes(notes: readonly OutgoingRecord[]): void {
     this.#options.log.append(notes).catch((error: unknown) => {
@@ -334,6 +326,7 @@ export class Intake {
     metrics.records.inc({ form: plan.untouched ? 'untouched' : 'split' }, plan.records.length);
     for (const { reason, samples: count } of plan.partial?.dropped ?? []) metrics.dropped.inc({ reason }, count);
     if (plan.relabeled !== undefined) metrics.relabelDropped.inc(plan.relabeled.droppedSamples);
+    metrics.unannouncedAgents.inc(plan.unannouncedAgents ?? 0);
     for (const record of plan.records) metrics.bytes.inc(record.value?.length ?? 0);
   }
 

@@ -69,6 +69,15 @@ export const INGEST_METRICS = {
     help: 'A few series of each sender with their latest timestamps, from which doubled senders are found. The value is a priority.',
     labels: ['sender'],
   }),
+  doubtfulNames: internalGauge({
+    name: 'tandem_ingest_doubtful_names',
+    help: '1 for each name that an up bears and that may be taken for the wrong thing: a cluster that shares requests with another (mixed), or a sender that dedup.names.clusters lacks (unlisted).',
+    labels: ['user', 'cluster', 'doubt'],
+  }),
+  unannouncedAgents: counter({
+    name: 'tandem_ingest_unannounced_agents_total',
+    help: 'Single agents beyond the first 64 of a request. Their silence pages, but rules do not wait for those of their series that are in other partitions.',
+  }),
   route: gauge({
     name: 'tandem_ingest_route_info',
     help: 'Always 1. Hashes of the log and of up to eight routes from a cluster to a store. A Tandem that is sent these series finds another that doubles its samples.',

@@ -1,3 +1,4 @@
+import type { RoleOf } from '@tandem/prometheus/series';
 import type { SpreadCluster } from '@tandem/records';
 import type { TenantLabels } from '@tandem/remote-write';
 
@@ -14,6 +15,8 @@ export interface IngestSettings {
   readonly spread: readonly SpreadCluster[];
   /** Returns a tenant's HA labels. The defaults must match dedup's. */
   readonly labelsOf: (tenant: string) => TenantLabels;
+  /** Says what the operator has declared a value of the cluster label to be. */
+  readonly roleOf: RoleOf;
   /** If true and the first series has both HA labels, they apply to the whole request. */
   readonly firstSeriesDecides: boolean;
   /** Header that names the tenant, in lower case, and the tenant of requests without it. */

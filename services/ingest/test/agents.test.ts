@@ -1,10 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
+import { rolesOf } from '@tandem/prometheus/series';
 import type { SamplesHeaders } from '@tandem/records';
 import type { Protocol } from '@tandem/remote-write';
 
 import { Agents } from '../src/agents.ts';
 import { planRequest } from '../src/plan/plan.ts';
-import type { Plan } from '../src/plan/records.ts';
+import type { Plan, PlanSettings } from '../src/plan/records.ts';
 import { body, headersIn, SENDER, type SeriesSpec, SETTINGS, T0 } from './requests.ts';
 
 const UP: SeriesSpec = { name: 'up', cluster: 'edge' };
@@ -12,18 +13,24 @@ const LOAD: SeriesSpec = { name: 'load', cluster: 'edge', timestampMs: T0 - 5000
 const UNLABELLED: SeriesSpec = { name: 'load' };
 
 describe.each<Protocol>(['v1', 'v2'])('single agents in %s', (protocol) => {
-  function planOf(specs: readonly SeriesSpec[], agents?: Agents, afterMs = 0): Plan {
-    const request = { ...SENDER, protocol, body: body(specs, protocol), receivedAtMs: T0 + afterMs };
-    const plan = planRequest({ ...request, ...(agents && { agents }) }, SETTINGS);
+  function planOf(specs: readonly SeriesSpec[], agents?: Agents, settings: Partial<PlanSettings> = {}): Plan {
+    const request = { ...SENDER, protocol, body: body(specs, protocol), receivedAtMs: T0 };
+    const plan = planRequest({ ...request, ...(agents && { agents }) }, { ...SETTINGS, ...settings });
     if (!plan.ok) throw new Error(plan.message);
     return plan;
   }
 
   /** Returns what the records of a request say about agents. */
-  function said(specs: readonly SeriesSpec[], agents = new Agents(), afterMs = 0): readonly string[] {
+  function said(
+    specs: readonly SeriesSpec[],
+    agents = new Agents(),
+    settings: Partial<PlanSettings> = {},
+  ): readonly string[] {
     const textOf = ({ agent, agentNews }: SamplesHeaders): string[] =>
       agent ? [`${agent} ${agentNews ?? ''}`.trim()] : [];
-    return [...new Set(headersIn(planOf(specs, agents, afterMs)).flatMap(textOf))];
+    return [
+      ...new Set(headersIn(planOf(specs, agents, { isByCluster: true, ...settings })).flatMap(textOf)),
+    ].toSorted();
   }
 
   test('keep their records, and every partition learns the span of their request', () => {
@@ -41,28 +48,63 @@ describe.each<Protocol>(['v1', 'v2'])('single agents in %s', (protocol) => {
     expect(planOf([LOAD], new Agents()).records).toHaveLength(1);
   });
 
-  test('are named by their up, or else by most of their series', () => {
+  test('are named by their up, however many series have another name', () => {
     const exported = ['a', 'b', 'c'].map((name) => ({ name, cluster: 'cache' }));
     expect(said([...exported, UP])).toEqual(['edge up']);
-    expect(said([{ name: 'a', cluster: 'cache' }, LOAD, { ...LOAD, name: 'b' }])).toEqual(['edge']);
+  });
+
+  test('are known in a request without up by the targets whose up has had their name', () => {
+    const labels = { job: 'exporter', instance: 'one' };
+    const exported = ['a', 'b', 'c'].map((name) => ({ name, cluster: 'cache', labels }));
+    const request = [...exported, { ...LOAD, labels }];
+    const agents = new Agents();
+    expect(said(request, agents)).toEqual([]);
+    said([{ ...UP, labels }], agents);
+    said([{ ...UP, cluster: 'cache', labels: { job: 'node', instance: 'two' } }], agents);
+    expect(said(request, agents)).toEqual(['edge']);
   });
 
   test('are not pairs, nor senders of series without the label', () => {
     expect([said([{ ...UP, replica: 'a' }]), said([UNLABELLED]), said([LOAD, UNLABELLED])]).toEqual([[], [], []]);
   });
 
-  test.each([
-    ['a series without the label', UNLABELLED],
-    ['the up of another label', { ...UP, cluster: 'other' }],
-  ])('are not the labels whose up has come with %s in the last hour', (_, other) => {
-    const agents = new Agents();
-    expect(said([UP, other], agents)).toContain('edge shared');
-    const later = [30_000, 60_000, 3_600_000].map((afterMs) => said([UP], agents, afterMs));
-    expect(later).toEqual([[], ['edge shared'], ['edge up']]);
+  test.each([true, false])('are all names that an up bears (partitions by cluster: %s)', (isByCluster) => {
+    const told = (other: SeriesSpec): readonly string[] => said([UP, other], new Agents(), { isByCluster });
+    expect([told(UNLABELLED), told({ ...UP, cluster: 'other' })]).toEqual([['edge up'], ['edge up', 'other up']]);
   });
 
-  test('cost a request with many labels only a few records', () => {
+  test('that share a request each have the span of their own series', () => {
+    const plan = planOf([UP, { ...UP, cluster: 'late', timestampMs: T0 - 9000 }], new Agents(), { isByCluster: true });
+    const spans = headersIn(plan).map(({ agent = '', agentFromMs = 0 }) => `${agent} ${T0 - agentFromMs}`);
+    expect(spans.toSorted()).toEqual([...Array<string>(4).fill('edge 0'), ...Array<string>(4).fill('late 9000')]);
+  });
+
+  test.each([
+    [{ clusters: [], labels: ['d.'] }],
+    [{ clusters: ['edge'], labels: [] }],
+    [{ clusters: ['.+'], labels: ['db'] }],
+  ])('are not the names that %j makes labels', (names) => {
+    const settings = { roleOf: rolesOf(names) };
+    const target = { ...UP, cluster: 'db' };
+    expect([said([UP, target], new Agents(), settings), said([target], new Agents(), settings)]).toEqual([
+      ['edge up'],
+      [],
+    ]);
+  });
+
+  test('begin without up if they are declared, but not with series that another has scraped', () => {
+    const settings = { roleOf: rolesOf({ clusters: ['edge', 'far'], labels: [] }) };
+    const labels = { job: 'tandem', instance: 'one' };
+    const agents = new Agents();
+    expect(said([LOAD], agents, settings)).toEqual(['edge up']);
+    expect(said([{ ...UP, labels }, { cluster: 'far' }], agents, settings)).toEqual(['edge up', 'far up']);
+    expect(said([{ cluster: 'far', labels }], agents, settings)).toEqual(['far']);
+  });
+
+  test('cost a request with many names one record each, and the notes of only 64', () => {
     const many = Array.from({ length: 500 }, (_, at) => ({ ...UP, cluster: `c${at}` }));
-    expect(planOf(many, new Agents()).records.length).toBeLessThanOrEqual(SETTINGS.partitions + 16);
+    const plan = planOf(many, new Agents(), { isByCluster: true });
+    expect([plan.records.length, plan.unannouncedAgents]).toEqual([500 + 64 * (SETTINGS.partitions - 1), 436]);
+    expect(said(many)).toHaveLength(500);
   });
 });

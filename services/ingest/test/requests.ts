@@ -15,6 +15,7 @@ export const SETTINGS: PlanSettings = {
   spread: [],
   partitions: 4,
   labelsOf: () => LABELS,
+  roleOf: () => 'open',
   firstSeriesDecides: false,
   tenantHeader: 'x-scope-orgid',
   defaultTenant: 'anonymous',

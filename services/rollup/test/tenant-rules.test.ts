@@ -12,7 +12,7 @@ function plannerOf(rollup: object = {}): SetPlanner {
   return new SetPlanner({
     rollup: rollupSection.parse({ alerting: { enabled: true }, ...rollup }),
     web: {},
-    dedup: { cluster_label: 'cluster', overrides: [] },
+    dedup: { cluster_label: 'cluster', names: { clusters: [], labels: [] }, overrides: [] },
     stream: { samples_retention_time: 360 * MINUTE },
     forward: { targets: [] },
   });

@@ -1,4 +1,5 @@
 export { ArrivalClock, type ClockReading } from './arrival-clock.ts';
+export { type DeclaredNames, isOnlyLabel, matchesAny, type NameRole, type RoleOf, rolesOf } from './cluster-names.ts';
 export { type Fingerprint, fingerprintOf, MAX_SHARDS, shardOf, toHex } from './fingerprint.ts';
 export { Int32List } from './int32-list.ts';
 export { compareText } from '@tandem/go/strings';

@@ -1,9 +1,9 @@
 /** What a record says about a single agent, besides that it has sent a request. */
 export const AGENT_NEWS = {
-  up: 'The request has an `up` with its cluster label.',
+  up: 'The request has an `up` with its cluster label, or the URL or `dedup.names` calls it a cluster.',
   leaving: 'The request has nothing but stale markers.',
-  shared: 'The label is that of some targets, and not of their sender.',
-  removed: 'Its Prometheus goes on without it. This may also be said of a pair’s name.',
+  shared: 'An earlier release took the label for that of some targets. It is ignored.',
+  removed: 'An earlier release took its job for removed. It is ignored.',
   ended: 'It has no clock any more.',
   retired: 'An operator has retired it.',
 } as const;

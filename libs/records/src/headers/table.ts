@@ -95,7 +95,7 @@ export const HEADER_GROUPS = {
     ),
     agentUntilMs: header('agent-max-ts', TIME, '0.5.0', ['dedup', 'rollup']).means('The newest such sample.'),
     agentNews: header('agent-news', keyIn(AGENT_NEWS), '0.5.0', ['dedup', 'rollup']).means(
-      '`up` if the request has one, `leaving` if it has only markers. `shared`, `ended` and `retired` end the clock. `removed` ends that of an overdue agent or pair.',
+      '`up` if the request has one, `leaving` if it has only markers. `ended` and `retired` end the clock. Dedup ignores `shared` and `removed`, which only earlier releases write.',
     ),
   }),
   samples: group('A body in `samples`', ['ingest'], {
@@ -110,6 +110,9 @@ export const HEADER_GROUPS = {
     ),
     replicaLabel: header('replica-label', TEXT, '3a42f4e', ['dedup', 'audit']).means(
       'The label to remove, if the tenant has its own.',
+    ),
+    isLabel: header('label', FLAG, 'next', ['dedup']).means(
+      '`dedup.names` makes its cluster only a label. It is elected and merged as usual, but no sender of it is missed.',
     ),
     trueEnds: header('true-ends', FLAG, '0.6.0', ['dedup']).means(
       'Its series are guests, and the rest of their request shows that no failed scrape wrote their stale markers.',

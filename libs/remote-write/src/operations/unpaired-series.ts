@@ -7,26 +7,25 @@ import type { HaLabels } from './scan.ts';
 import type { NamedPair } from './split.ts';
 
 /** The series of a request that have one value of the cluster label. */
-export interface LabelCount {
-  series: number;
+export interface NamedSeries {
   hasUp: boolean;
+  /** The oldest and newest timestamp, Unix ms. Stale markers do not count, so with only those they are ∞ and −∞. */
+  oldestMs: number;
+  newestMs: number;
 }
 
 /** What a request has besides the series of pairs. */
 export interface UnpairedSeries {
   readonly ok: true;
   /** By the value of the cluster label, which is empty for the series without one. */
-  readonly byCluster: ReadonlyMap<string, Readonly<LabelCount>>;
-  /** The oldest and newest timestamp, Unix ms. Stale markers do not count, so with only those they are ∞ and −∞. */
-  readonly oldestMs: number;
-  readonly newestMs: number;
+  readonly byCluster: ReadonlyMap<string, Readonly<NamedSeries>>;
 }
 
 /** A longer value counts as none, because many 2.0 series can share one huge symbol. */
 const MAX_CLUSTER_BYTES = 2048;
 const UP = Buffer.from('up');
 
-/** Counts the series that have samples and lack the cluster or the replica. `named` overrides both labels. */
+/** Describes the series that have samples and lack the cluster or the replica. `named` overrides both labels. */
 export function unpairedSeries(
   protocol: Protocol,
   data: Uint8Array,
@@ -34,56 +33,54 @@ export function unpairedSeries(
   named: NamedPair = {},
 ): UnpairedSeries | Failure {
   return walkOver(protocol, data, labels, (walker) => {
-    const counts = new LabelCounts(walker, named.cluster);
+    const names = new SeriesByName(walker, named.cluster);
     const item = new CurrentItem(walker);
     const { series } = walker;
-    let oldestMs = Infinity;
-    let newestMs = -Infinity;
     while (walker.next()) {
       const hasCluster = named.cluster !== undefined || series.clusterFrom !== series.clusterTo;
       const hasReplica = named.replica !== undefined || series.replicaFrom !== series.replicaTo;
       if ((hasCluster && hasReplica) || series.items.length === 0) continue;
-      counts.add();
+      const same = names.add();
       for (let index = 0; index < series.items.length; index++) {
         item.moveTo(index);
         if (item.stale) continue;
-        oldestMs = Math.min(oldestMs, series.items.time(index));
-        newestMs = Math.max(newestMs, series.items.time(index));
+        same.oldestMs = Math.min(same.oldestMs, series.items.time(index));
+        same.newestMs = Math.max(same.newestMs, series.items.time(index));
       }
     }
-    return { ok: true, byCluster: counts.byCluster, oldestMs, newestMs } as const;
+    return { ok: true, byCluster: names.byCluster } as const;
   });
 }
 
-class LabelCounts {
-  readonly byCluster = new Map<string, LabelCount>();
+class SeriesByName {
+  readonly byCluster = new Map<string, NamedSeries>();
   readonly #walker: Walker;
   readonly #named: string | undefined;
   /** Most requests have only one value. */
-  #last: { readonly value: Uint8Array; readonly count: LabelCount } | undefined;
+  #last: { readonly value: Uint8Array; readonly entry: NamedSeries } | undefined;
 
   constructor(walker: Walker, named: string | undefined) {
     this.#walker = walker;
     this.#named = named;
   }
 
-  /** Adds the walker's current series. */
-  add(): void {
+  /** Adds the walker's current series, and returns the entry of its name. */
+  add(): NamedSeries {
     const { metricFrom, metricTo } = this.#walker.series;
-    const count = this.#countOfSeries();
-    count.series++;
-    count.hasUp ||= metricTo - metricFrom === UP.length && spanEquals(this.#walker.texts, metricFrom, metricTo, UP);
+    const entry = this.#entryOfSeries();
+    entry.hasUp ||= metricTo - metricFrom === UP.length && spanEquals(this.#walker.texts, metricFrom, metricTo, UP);
+    return entry;
   }
 
-  #countOfSeries(): LabelCount {
+  #entryOfSeries(): NamedSeries {
     const { series, cursor } = this.#walker;
     const from = series.clusterFrom;
     const to = series.clusterTo - from > MAX_CLUSTER_BYTES ? from : series.clusterTo;
-    if (this.#last !== undefined && spanEquals(cursor.data, from, to, this.#last.value)) return this.#last.count;
+    if (this.#last !== undefined && spanEquals(cursor.data, from, to, this.#last.value)) return this.#last.entry;
     const cluster = this.#named ?? (from === to ? '' : textOf(cursor.data, from, to));
-    const count = this.byCluster.get(cluster) ?? { series: 0, hasUp: false };
-    this.byCluster.set(cluster, count);
-    this.#last = { value: cursor.data.subarray(from, to), count };
-    return count;
+    const entry = this.byCluster.get(cluster) ?? { hasUp: false, oldestMs: Infinity, newestMs: -Infinity };
+    this.byCluster.set(cluster, entry);
+    this.#last = { value: cursor.data.subarray(from, to), entry };
+    return entry;
   }
 }

@@ -1,3 +1,5 @@
+import type { DeclaredNames } from '@tandem/prometheus/series';
+
 import type { PerClusterConfig, RuleFileKeys } from './file-keys.ts';
 import type { RuleSetKeys } from './set-keys.ts';
 
@@ -22,6 +24,7 @@ export interface RuleConfig {
   readonly web: WithExternalUrl;
   readonly dedup: {
     readonly cluster_label: string;
+    readonly names: DeclaredNames;
     readonly overrides: readonly { readonly tenant: string; readonly cluster_label?: string | undefined }[];
   };
   readonly stream: { readonly samples_retention_time: number };

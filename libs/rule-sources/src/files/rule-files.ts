@@ -6,6 +6,7 @@ import { readOnce } from '@tandem/admin/last-good';
 import { type ReadAggregation, readStreamAggregation } from '@tandem/aggregates/stream';
 import { oddCharacters } from '@tandem/go/yaml';
 import { prometheusOffsetOf, readRuleFile } from '@tandem/rules/files';
+import { isOnlyLabel, rolesOf } from '@tandem/prometheus/series';
 import type { ClusterLabels, PlannedGroup } from '@tandem/rules/groups';
 import type { RuleGroup } from '@tandem/rules/planning';
 import { readTextFile } from '@tandem/runtime/config/text-file';
@@ -42,11 +43,11 @@ export function readRuleGroups(
     return outcome.ok ? { ok: true, value: outcome.groups } : outcome;
   }).flat();
   const isPerCluster = perClusterTest(rollup, groups, seen);
-  const perCluster = clusterLabelsOf(dedup);
+  const perCluster = perClusterSettings(dedup);
   return groups.map((group) => ({
     ...group,
     ...(rollup.evaluation_offset === 'prometheus' && { evaluationOffsetMs: prometheusOffsetOf(group) }),
-    ...(isPerCluster(group) && { perCluster }),
+    ...(isPerCluster(group) && perCluster),
   }));
 }
 
@@ -78,8 +79,17 @@ export function perClusterAsIn(
   const files = new Set(filesMatching(per_cluster.files).map((file) => resolve(file)));
   return (group) =>
     isAll || files.has(resolve(group.file)) || per_cluster.groups.includes(group.name)
-      ? { ...group, perCluster: clusterLabelsOf(dedup) }
+      ? { ...group, ...perClusterSettings(dedup) }
       : group;
+}
+
+/** Returns what makes a group run for each cluster. */
+export function perClusterSettings(dedup: RuleConfig['dedup']): Pick<RuleGroup, 'perCluster' | 'isLabel'> {
+  const perCluster = clusterLabelsOf(dedup);
+  const { names } = dedup;
+  if (names.clusters.length + names.labels.length === 0) return { perCluster };
+  const roleOf = rolesOf(names);
+  return { perCluster, isLabel: (name) => isOnlyLabel(roleOf(name)) };
 }
 
 export function clusterLabelsOf({ cluster_label: general, overrides }: RuleConfig['dedup']): ClusterLabels {

@@ -8,7 +8,7 @@ import { formatDuration } from '@tandem/runtime/config';
 
 import type { RuleConfig } from '../config/rule-config.ts';
 import type { TenantLimits } from '../config/set-keys.ts';
-import { clusterLabelsOf } from '../files/rule-files.ts';
+import { perClusterSettings } from '../files/rule-files.ts';
 import { KUBERNETES, type Offer, setNameOf } from '../sets/rule-set.ts';
 
 /** Reads the groups of a set. They do not have its tenant yet. */
@@ -27,7 +27,7 @@ export function readSet(set: Omit<Offer, 'problem'>, { rollup, dedup }: RuleConf
     outcome.groups.map((group) => ({
       ...group,
       ...(rollup.evaluation_offset === 'prometheus' && { evaluationOffsetMs: prometheusOffsetOf(group) }),
-      ...(set.isPerCluster && { perCluster: clusterLabelsOf(dedup) }),
+      ...(set.isPerCluster && perClusterSettings(dedup)),
     })),
   );
 }

@@ -30,15 +30,21 @@ export class ClusterShares {
     this.#inputsOf = inputsOf;
   }
 
-  /** Returns the inputs of each cluster that is active or has series that a rule reads, in the order of their names. */
-  inputsFor({ leaves = [], historyLeaves = [], outlastsInput }: PlannedRule): Map<string, Inputs> {
+  /**
+   * Returns the inputs of each cluster that is active or has series that a rule reads, in the order of their names.
+   *
+   * @param isLabel recognises the names that do not count as active, so that `absent` has no result for them
+   */
+  inputsFor(rule: PlannedRule, isLabel?: (name: string) => boolean): Map<string, Inputs> {
+    const { leaves = [], historyLeaves = [], outlastsInput } = rule;
     this.#history.clear();
-    const shares = [
-      ...leaves.map((leaf) => this.#ofStream(leaf)),
-      ...(outlastsInput === true ? historyLeaves.map((leaf) => this.#ofHistory(leaf)) : []),
-    ];
     const clusters = new Set<string>();
-    for (const share of shares) for (const cluster of share.keys()) clusters.add(cluster);
+    for (const leaf of leaves) {
+      for (const cluster of this.#ofStream(leaf).keys())
+        if (leaf.listsClusters !== true || isLabel?.(cluster) !== true) clusters.add(cluster);
+    }
+    for (const leaf of outlastsInput === true ? historyLeaves : [])
+      for (const cluster of this.#ofHistory(leaf).keys()) clusters.add(cluster);
     const inputsOf = (cluster: string): Inputs => entryOf(this.#inputs, cluster, () => this.#shareOf(cluster));
     return new Map([...clusters].sort().map((cluster) => [cluster, inputsOf(cluster)]));
   }

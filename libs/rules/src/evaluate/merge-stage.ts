@@ -251,7 +251,7 @@ function inputsOfRules(
   // All of a cluster is in one partition, which is therefore the primary of its constants.
   const shares = new ClusterShares(all, (share, value) => inputsOf(share, timeMs, true, sharedLabel({ name, value })));
   return (rule) => {
-    const byCluster = shares.inputsFor(rule);
+    const byCluster = shares.inputsFor(rule, group.isLabel);
     for (const failure of failuresOf(rule)) {
       if (failure.cluster === undefined) return failing(failure);
       byCluster.set(failure.cluster, failing(failure));

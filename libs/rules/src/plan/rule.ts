@@ -49,6 +49,8 @@ export interface GroupSettings {
   readonly limit: number;
   /** It is set if the rules run separately for each cluster. */
   readonly perCluster?: ClusterLabels;
+  /** Recognises the values of the cluster label that are no clusters. Such rules run only on the series of those. */
+  readonly isLabel?: (name: string) => boolean;
   /** The number of its alerting rules that are left out, because `rollup.alerting.enabled` is off. */
   readonly passedOver?: number;
   /** It is set if the rules run only for this tenant. */

@@ -101,7 +101,11 @@ export function decide(state: ClusterState | undefined, input: RecordInput, sett
  * Checks whether a record makes a cluster of a name. Under a name of guests, one without `up` needs no slot, because
  * ingest may only have failed to recognise it.
  */
-export function needsSlot(state: ClusterState | undefined, { isGuest, upSamples = 0 }: ObservedRecord): boolean {
+export function needsSlot(
+  state: ClusterState | undefined,
+  { isGuest, isLabel, upSamples = 0 }: ObservedRecord,
+): boolean {
+  if (isLabel === true) return false;
   if (state?.kind === 'elected') return state.own === null && upSamples > 0;
   return isGuest !== true || (state !== undefined && state.own !== null);
 }

@@ -198,7 +198,7 @@ export class ElectionTable {
   /** Notes that a cluster's own senders will not come back. Its name keeps its election. */
   dismissSenders(clusterId: string): CommandResult {
     const entry = this.#entries.get(clusterId);
-    if (entry?.state.kind !== 'elected') return { outcome: 'no-cluster', state: entry?.state };
+    if (entry === undefined) return { outcome: 'no-cluster', state: undefined };
     const { witness: _witness, ...rest } = entry.state;
     const state = { ...rest, own: null };
     this.#put({ ...entry, state });

@@ -15,6 +15,7 @@ const ENOUGH_PAUSES = 8;
  * @param before the state before the record, or `undefined` for an unknown cluster
  */
 export function hostingAfter(before: ClusterState | undefined, record: ObservedRecord, forgetAfterMs: number): Hosting {
+  if (record.isLabel === true) return { own: null };
   return record.isGuest === true ? afterGuest(before, record, forgetAfterMs) : afterOwn(before, record);
 }
 

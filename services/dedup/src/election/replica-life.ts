@@ -20,6 +20,8 @@ export interface ObservedRecord {
   readonly isResumed?: boolean;
   /** The sender of another cluster has scraped its series. */
   readonly isGuest?: boolean;
+  /** The operator has declared its cluster's name to be only a label. */
+  readonly isLabel?: boolean;
   /** Its header `targets`. Few records need it parsed. */
   readonly targets?: string | undefined;
 }

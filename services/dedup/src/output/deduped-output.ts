@@ -84,7 +84,7 @@ export function writeDeduped(
   const key = tableKeyOf(source.key);
   const headers = buildHeaders(options, source, passed);
   addAgent(state, source, passed, headers);
-  markWithoutSender(state, headers);
+  markWithoutSender(state, passed.headers, headers);
   moveClock(state, key, headers);
   const record = {
     topic: topics.deduped,
@@ -129,9 +129,9 @@ function addAgent(
   state.clockedOffset = source.offset;
 }
 
-/** If a name has only guests, the watermark has to follow those. But the rules must not take it for a cluster. */
-function markWithoutSender({ elections }: FilterState, headers: OpenHeaders): void {
-  if (headers.pair?.isGuest !== true) return;
+/** If a name is a label or has only guests, the watermark has to follow those. But the rules must not take it for a cluster. */
+function markWithoutSender({ elections }: FilterState, { isLabel }: SamplesHeaders, headers: OpenHeaders): void {
+  if (headers.pair === undefined || (headers.pair.isGuest !== true && isLabel !== true)) return;
   const { cluster, replica } = headers.pair;
   const clusterId = clusterIdOf(headers.tenant, cluster);
   if (elections.get(clusterId)?.own !== null) return;

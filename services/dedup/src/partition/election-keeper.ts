@@ -12,10 +12,10 @@ import {
   isSettings,
 } from '@tandem/records';
 
-import type { ClusterLife, Departure } from '../senders/cluster-life.ts';
+import type { Departure } from '../senders/cluster-life.ts';
 import { causeFields, clusterOutput, leaseOf, type WrittenCluster } from '../clusters/cluster-records.ts';
 import type { ClusterSilence } from '../election/cluster-silences.ts';
-import { type ClusterState, isCluster } from '../election/cluster-state.ts';
+import type { ClusterState } from '../election/cluster-state.ts';
 import type { CommandResult, Decision, Election } from '../election/decide.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
 import { setsClockBack } from '../log-time.ts';
@@ -125,21 +125,12 @@ export class ElectionKeeper {
       const isNews = silences.look(clusterId, state, updateTimeoutMs + updateTimeoutJitterMs);
       const name = names.get(clusterId);
       const isSilent = isNews && silences.of(clusterId, state) !== undefined;
-      const departure = name && isCluster(state) ? this.#follower.departureOf?.(name, state, isSilent) : undefined;
+      const departure = name && state.own !== null ? this.#follower.departureOf?.(name, state, isSilent) : undefined;
       if (name !== undefined && departure !== undefined)
         this.#dismiss({ clusterId, name, offset, transaction }, departure);
       else if (isNews) this.store(clusterId, offset, transaction);
     }
     this.#follower.agents?.look(transaction);
-  }
-
-  /** Ingest reports that a Prometheus still sends, but not this name. If it is overdue, dedup lets it go. */
-  hearRemoval(change: ClusterChange, life: Pick<ClusterLife, 'isRemoved'>): void {
-    const { elections, silences } = this.state;
-    const state = elections.get(change.clusterId);
-    if (state === undefined || !isCluster(state)) return;
-    if (life.isRemoved(state, silences.of(change.clusterId, state) !== undefined))
-      this.#dismiss(change, 'targets-ended');
   }
 
   /** Handles settings and operator commands. Returns false for any other record. */
@@ -226,7 +217,9 @@ export class ElectionKeeper {
 
   #dismiss(change: ClusterChange, reason: Departure): void {
     this.#follower.left?.(change);
-    this.apply(change, this.state.elections.dismissSenders(change.clusterId));
+    const result = this.state.elections.dismissSenders(change.clusterId);
+    if (result.state?.kind === 'vacant') this.store(change.clusterId, change.offset, change.transaction);
+    else this.apply(change, result);
     change.transaction.afterCommit(() =>
       this.#context.logger.info({ ...change.name, reason }, 'a silent pair is not missed'),
     );

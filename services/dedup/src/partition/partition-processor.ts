@@ -1,5 +1,5 @@
 import type { LogRecord } from '@tandem/log';
-import { barrierRecord, clusterIdOf, decodeSamplesHeaders, readHeader, senderRecord } from '@tandem/records';
+import { barrierRecord, decodeSamplesHeaders, readHeader, senderRecord } from '@tandem/records';
 
 import { ClusterLife } from '../senders/cluster-life.ts';
 import { fillStatus, type ShardStatus } from '../clusters/cluster-status.ts';
@@ -60,7 +60,6 @@ export class PartitionProcessor {
   readonly #ledger: PartitionLedger;
   readonly #unpaired: UnpairedWatch;
   readonly #agents: AgentKeeper;
-  readonly #life: ClusterLife;
   /** The stored state of a stream includes the records up to this offset. */
   #processedOffset = 0;
 
@@ -74,7 +73,6 @@ export class PartitionProcessor {
     this.#unpaired = new UnpairedWatch(options, state.senders);
     const { elections, silences, activeSettings } = state;
     const life = new ClusterLife(state, context.settings);
-    this.#life = life;
     this.#agents = new AgentKeeper({ ...context, partitions, elections, silences, life, activeSettings }, agents);
     this.#ledger = new PartitionLedger(context, ledger);
     const store = (streamId: string, transaction: Transaction): void => {
@@ -194,11 +192,6 @@ export class PartitionProcessor {
     if (note === undefined) return this.#handleSamples({ record, headers }, transaction);
     this.#agents.hear(note, transaction);
     this.#unpaired.hear(note, transaction);
-    if (note.agentNews === 'removed') {
-      const name = { tenant: note.tenant, cluster: note.agent };
-      const clusterId = clusterIdOf(name.tenant, name.cluster);
-      this.keeper.hearRemoval({ clusterId, name, offset: record.offset, transaction }, this.#life);
-    }
     beforeSamples(this.#options, record, note, transaction);
     const handling = this.#handleSamples({ record, headers }, transaction);
     if (handling === undefined) afterSamples(this.#options, record, note, transaction);

@@ -60,6 +60,8 @@ export class AgentKeeper {
 
   /** Takes a request or a note about any agent. */
   hear({ tenant, agent: cluster, agentNews, agentUntilMs }: AgentNote, transaction: Transaction): void {
+    // Earlier releases write these, from the address and the user agent of a request.
+    if (agentNews === 'shared' || agentNews === 'removed') return;
     const { nowMs } = this.#options.elections;
     const name = { tenant, cluster };
     const entry = this.#entries.get(clusterIdOf(tenant, cluster));
@@ -69,11 +71,6 @@ export class AgentKeeper {
         this.#open(name, afterRequest(this.#takeEnded(clusterIdOf(tenant, cluster)), agentUntilMs, nowMs)),
         transaction,
       );
-    } else if (agentNews === 'shared') {
-      if (!isEnding(entry.state)) this.#end(entry, 'ended', transaction);
-    } else if (agentNews === 'removed') {
-      const isRemoved = !isEnding(entry.state) && this.#options.life.isRemoved(entry.state, this.#isSilent(entry));
-      if (isRemoved) this.#end(entry, 'ended', transaction);
     } else if (agentNews === 'ended' || agentNews === 'retired') {
       if (isEnding(entry.state)) this.#forget(entry, transaction);
     } else if (agentNews === 'up' || !isEnding(entry.state)) {

@@ -1,6 +1,6 @@
 // Decides whether a cluster still misses its silent senders (SPEC.md, "The life of a cluster"). If it does, it pages
 // and its alerts are held. If they are gone, neither happens.
-import { QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { isOnlyLabel, QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { clusterIdOf, clusterKey } from '@tandem/records';
 
 import type { AgentState } from '../election/agent-state.ts';
@@ -14,7 +14,7 @@ import type { PartitionSettings } from '../settings/partition-settings.ts';
 import type { WorkSettings } from '../settings/settings.ts';
 
 /** Why nobody misses a silent sender. */
-export type Departure = 'ephemeral' | 'targets-ended' | 'replaced' | 'forgotten';
+export type Departure = 'label' | 'ephemeral' | 'targets-ended' | 'replaced' | 'forgotten';
 
 /** What the partition of a cluster's key knows. */
 interface Knowledge {
@@ -29,9 +29,9 @@ const BATCH_DEADLINE_MS = 5000;
 
 export class ClusterLife {
   readonly #known: Knowledge;
-  readonly #settings: Pick<WorkSettings, 'isEphemeral'>;
+  readonly #settings: Pick<WorkSettings, 'isEphemeral' | 'roleOf'>;
 
-  constructor(known: Knowledge, settings: Pick<WorkSettings, 'isEphemeral'>) {
+  constructor(known: Knowledge, settings: Pick<WorkSettings, 'isEphemeral' | 'roleOf'>) {
     this.#known = known;
     this.#settings = settings;
   }
@@ -43,18 +43,21 @@ export class ClusterLife {
     isSilent: boolean,
     agent: AgentState | undefined,
   ): Departure | undefined {
+    if (this.#isLabel(name.cluster) && (isSilent || pair.kind === 'vacant' || this.#isOverdue(pair))) return 'label';
+    if (pair.kind === 'vacant') return undefined;
     const isOutlived = agent?.standing === 'sending' && this.#isOutlived(pair, agent, isSilent);
     if (isOutlived && (agent.sinceMs > aliveAtOf(pair) || goesOnUnpaired(this.#known.index, name))) return 'replaced';
     if (isSilent && this.#settings.isEphemeral?.(name.cluster) === true) return 'ephemeral';
     // Once all targets have ended, no further scrape is due, so only the other queues of their senders are waited for.
     const isQuiet = this.#isOverdue(pair) || this.#known.silences.nowMs > aliveAtOf(pair) + QUEUES_APART_MS;
-    if (!isSilent && !(pair.kind === 'elected' && isQuiet)) return undefined;
+    if (!isSilent && !isQuiet) return undefined;
     const { haveEnded } = this.#known.index.targets(tableKeyOf(clusterKey(name.tenant, name.cluster)));
     return haveEnded ? 'targets-ended' : undefined;
   }
 
   departureOfAgent({ tenant, cluster }: ClusterName, agent: AgentState, isSilent: boolean): Departure | undefined {
     const { elections, silences, activeSettings } = this.#known;
+    if (this.#isLabel(cluster) && (isSilent || this.#isOverdue(agent))) return 'label';
     const pair = elections.get(clusterIdOf(tenant, cluster));
     if (pair !== undefined && pair.own !== null && this.#isOutlived(agent, pair, isSilent)) return 'replaced';
     if (!isSilent) return undefined;
@@ -64,12 +67,9 @@ export class ClusterLife {
     return forgetAfterMs > 0 && silences.nowMs - agent.heardAtMs >= forgetAfterMs ? 'forgotten' : undefined;
   }
 
-  /**
-   * Checks whether senders are gone, now that their Prometheus has been heard without them. If they are already silent,
-   * it may have been away too, and its first request need not have all of its names.
-   */
-  isRemoved(senders: Watched, isSilent: boolean): boolean {
-    return !isSilent && this.#isOverdue(senders);
+  /** Ingest marks the records of a label, so this matters only for a name that was a cluster when it last came. */
+  #isLabel(cluster: string): boolean {
+    return isOnlyLabel(this.#settings.roleOf?.(cluster) ?? 'open');
   }
 
   /** Checks whether senders have missed a request while others of their name go on. */

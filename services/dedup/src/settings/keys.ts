@@ -124,6 +124,20 @@ export const writtenSection = section({
     .describe(
       "The log time after which a silent cluster's state, lease and status are deleted. 0s keeps them forever.",
     ),
+  names: section({
+    clusters: z
+      .array(pattern())
+      .default([])
+      .describe(
+        'Regular expressions for the whole values of the cluster label that are clusters. If set, all others are only labels. Otherwise a value is a cluster if a URL names it or an up bears it.',
+      ),
+    labels: z
+      .array(pattern())
+      .default([])
+      .describe(
+        'The same for values that are only labels, also if names.clusters has them. They are deduplicated, but never silent, and rules for each cluster miss nothing in them.',
+      ),
+  }),
   ephemeral_clusters: z
     .array(pattern())
     .default([])

@@ -1,4 +1,4 @@
-import { compileAnchored } from '@tandem/prometheus/series';
+import { matchesAny, rolesOf } from '@tandem/prometheus/series';
 import { clusterIdOf, type SpreadCluster } from '@tandem/records';
 import type { ConfigOf } from '@tandem/runtime/config';
 import type { z } from 'zod';
@@ -102,8 +102,6 @@ export interface DedupEnvironment {
 
 export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupEnvironment): DedupSettings {
   const elections = electionSettings(config);
-  const ephemeral = config.ephemeral_clusters.map(compileAnchored);
-  const isEphemeral = (cluster: string): boolean => ephemeral.some((each) => each.ok && each.value.matches(cluster));
   return {
     group: `${environment.prefix}dedup`,
     elections,
@@ -119,7 +117,8 @@ export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupE
     },
     watermark: { delayMs: config.watermark_delay, timeoutMs: config.watermark_patience },
     spread: environment.spread,
-    ...(ephemeral.length > 0 && { isEphemeral }),
+    ...(config.ephemeral_clusters.length > 0 && { isEphemeral: matchesAny(config.ephemeral_clusters) }),
+    ...(config.names.clusters.length + config.names.labels.length > 0 && { roleOf: rolesOf(config.names) }),
     replicaLabel: config.replica_label,
     replayWindowMs: config.replay_window,
     seamWindowMs: seamWindowOf(config),

@@ -1,3 +1,4 @@
+import type { RoleOf } from '@tandem/prometheus/series';
 import { topicName } from '@tandem/log';
 import type { SpreadCluster } from '@tandem/records';
 
@@ -78,6 +79,8 @@ export interface WorkSettings {
   readonly leaseTtlMs: number;
   /** Recognises the clusters that nobody misses when they fall silent. */
   readonly isEphemeral?: (cluster: string) => boolean;
+  /** Says what the operator has declared a name to be. */
+  readonly roleOf?: RoleOf;
   readonly mergeLimits?: MergeLimits;
 }
 

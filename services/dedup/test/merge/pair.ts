@@ -16,6 +16,8 @@ export interface Request {
   readonly points: readonly Point[];
   /** The sender of another cluster has sent it. */
   readonly isGuest?: true;
+  /** The operator has declared its name to be only a label. */
+  readonly isLabel?: true;
   /** The seconds by which Tandem's clock is off at that time. */
   readonly off?: number;
   /** The header of that name. */
@@ -52,7 +54,7 @@ function labelsOf(series: string, replica: string): { readonly name: string; rea
   return Object.entries(labels).map(([label, value]) => ({ name: label, value }));
 }
 
-export function recordOf({ at, replica, points, isGuest, counters, off = 0 }: Request): TestRecord {
+export function recordOf({ at, replica, points, isGuest, isLabel, counters, off = 0 }: Request): TestRecord {
   const series = points.map(([name, seconds, value]) => ({
     labels: labelsOf(name, replica),
     samples: [{ value: value === 'stale' ? NaN : value, stale: value === 'stale', timestampMs: T0 + seconds * 1000 }],
@@ -70,6 +72,7 @@ export function recordOf({ at, replica, points, isGuest, counters, off = 0 }: Re
     span: { minTimestampMs, maxTimestampMs },
     receivedAtMs: timestampMs,
     downTargets,
+    ...(isLabel && { isLabel }),
     ...(counters !== undefined && { counters }),
   });
   return { timestampMs, key: clusterKey('t', 'c'), value: compress(body), headers };

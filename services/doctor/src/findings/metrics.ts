@@ -26,6 +26,11 @@ interface Row extends Omit<Finding, 'problem'> {
   readonly problem: (list: (label: string) => string) => string;
 }
 
+function hasRulesForEachCluster({ config: { rollup } }: Facts): boolean {
+  const patterns = [...rollup.per_cluster.files, ...rollup.per_cluster.groups, ...rollup.kubernetes.per_cluster];
+  return patterns.length > 0 || rollup.tenants.some(({ per_cluster: isPerCluster }) => isPerCluster);
+}
+
 const isZero = ({ value }: InstanceSeries): boolean => value === 0;
 export const isLogError = ({ labels }: InstanceSeries): boolean => labels['reason']?.startsWith('log-') === true;
 const isRecentLogError = (series: InstanceSeries): boolean => isLogError(series) && series.quietMs < 15_000;
@@ -188,6 +193,25 @@ const ROWS: readonly Row[] = [
       'Run "tandem cardinality" for the label to blame, and a rule that drops it. If the growth is wanted, this ends an hour after it.',
     link: '#/pairs',
   })),
+  {
+    metrics: ['tandem_ingest_doubtful_names'],
+    when: ({ labels }, facts) => labels['doubt'] === 'mixed' && hasRulesForEachCluster(facts),
+    health: 'warning',
+    problem: (list) =>
+      `Requests mix several names (${list('cluster')}), and rules run for each. Are they all clusters, or are some only labels of scrape targets?`,
+    remedy:
+      'Rules with "absent" fire for a name that is only a label, so list those in dedup.names.labels. If a relay sends several clusters, list all clusters in dedup.names.clusters. Then restart Tandem.',
+    link: '#/pairs',
+  },
+  {
+    metrics: ['tandem_ingest_doubtful_names'],
+    when: ({ labels }) => labels['doubt'] === 'unlisted',
+    health: 'warning',
+    problem: (list) =>
+      `dedup.names.clusters lacks ${list('cluster')}, which no listed cluster seems to send. Nobody is paged if such a name falls silent.`,
+    remedy: 'Add it to dedup.names.clusters if it is a cluster, or else to dedup.names.labels. Then restart Tandem.',
+    link: '#/pairs',
+  },
   {
     metrics: ['tandem_ingest_series_limit_used_ratio'],
     when: ({ value }) => value >= NEAR_SERIES_LIMIT,

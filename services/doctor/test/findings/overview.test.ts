@@ -44,6 +44,9 @@ const running = (metrics: MetricFields, fields: Partial<InstanceReport> = {}): P
 });
 const lately = (more: Record<string, string>, quiet = 10) => [{ labels: { ...labels, ...more }, quiet }];
 
+const doubtful = (doubt: string, ...names: readonly string[]): MetricFields => ({
+  tandem_ingest_doubtful_names: names.map((cluster) => ({ labels: { user: 't', cluster, doubt }, value: 1 })),
+});
 const lost = (value: number, accuracy: string, oldest: string, newest: string): MetricFields => ({
   tandem_forward_retention_loss: [{ labels: { ...labels, accuracy, oldest, newest }, value }],
 });
@@ -185,6 +188,9 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['a slow client', running({ tandem_http_client_errors_total: lately({ reason: 'timeout' }) }), WELL],
   ['a cluster that explodes', running({ tandem_dedup_sudden_growth_series: [{ labels: { user: 't', cluster: 'eu' }, value: 9000 }] }), 'warning: The series of cluster eu have more than doubled within an hour.'],
   ['other senders that explode', running({ tandem_dedup_sudden_growth_series: [{ labels: { user: 't', cluster: '' }, value: 9000 }] }), 'warning: The series of senders of t that are no pair have more than doubled within an hour.'],
+  ['mixed names', running(doubtful('mixed', 'db', 'prod')), WELL],
+  ['mixed names under rules for each cluster', { ...running(doubtful('mixed', 'db', 'prod')), config: configWith(['store'], { per_cluster: { groups: ['g'] } }) }, 'warning: Requests mix several names (db, prod), and rules run for each. Are they all clusters, or are some only labels of scrape targets?'],
+  ['a sender that is not listed', running(doubtful('unlisted', 'edge')), 'warning: dedup.names.clusters lacks edge, which no listed cluster seems to send. Nobody is paged if such a name falls silent.'],
   ['a limit of series that is near', running({ tandem_ingest_series_limit_used_ratio: [{ labels: { user: 't', cluster: '' }, value: 0.8 }] }), 'warning: Tenant t or one of its clusters is near its limit of series, or has reached it.'],
   ['a rule that removes an HA label', running({ tandem_ingest_relabel_unpaired_requests_total: lately({ label: 'cluster' }) }), 'failing: ingest.relabel_configs remove the label cluster, so pairs are not deduplicated.'],
   ['Redis away', running({ tandem_dedup_lease_store_up: [{ value: 0 }] }), 'warning: The lease store does not answer.'],

@@ -1,4 +1,5 @@
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
+import { isOnlyLabel } from '@tandem/prometheus/series';
 import {
   type AgentHeaders,
   clusterKey,
@@ -29,9 +30,8 @@ import {
 import { guestsWithTrueEnds, type ScrapedPart } from '../guest-ends.ts';
 import type { RequestPart } from '../guests.ts';
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
-import type { SentName } from '../removed-names.ts';
 import type { IngestSettings } from '../settings.ts';
-import { agentNotes, findAgents, isUnpaired } from './agent-records.ts';
+import { agentNotes, agentOfGroup, isUnpaired, unpairedNames } from './agent-records.ts';
 import type { IncomingRequest } from './request.ts';
 
 /** Settings completed with the log's partition counts. */
@@ -51,14 +51,21 @@ export interface Part {
   readonly sizeBytes: number;
 }
 
+/** A value of the cluster label that a request has. It is empty for series without one. */
+export interface SentName {
+  readonly cluster: string;
+  readonly hasUp: boolean;
+}
+
 /** The records to append for a request. */
 export interface Plan {
   readonly ok: true;
   readonly records: readonly OutgoingRecord[];
   /** Descriptions of the records that splitting produced. It is empty if the request was not split. */
   readonly parts: readonly Part[];
-  /** Each cluster and replica that the request has series of. Those with most samples come first. */
   readonly names: readonly SentName[];
+  /** The number of its single agents of which not every partition hears. */
+  readonly unannouncedAgents?: number;
   readonly summary: Summary;
   /** True if the request is appended as received, in whichever encoding. */
   readonly untouched: boolean;
@@ -90,8 +97,8 @@ export function planRecords(
     key !== undefined && (key.kind !== 'pair' || spreadOf(settings.spread, request.tenant, key.cluster).shards <= 1);
   if (isWhole && request.body.length <= settings.maxRecordBytes) {
     const part = withRuns(request, { key, body: data, summary });
-    const isGuest = request.guests?.among(request.tenant, [part]).has(part) === true;
-    const whole = buildRecord(request, data, buildHeaders(request, part, { isGuest }), key, settings);
+    const isGuest = guestsAmong(request, [part]).has(part);
+    const whole = buildRecord(request, data, buildHeaders(request, part, { isGuest }, settings), key, settings);
     return { ok: true, records: [whole], parts: [], names: namesOf([part]), summary, untouched: true };
   }
   return planSplit(request, data, summary, settings);
@@ -115,6 +122,15 @@ function withRuns({ protocol, labels }: IncomingRequest, { key, body, summary }:
   const headers = runs && formatRuns(runs, summary.minTimestampMs ?? 0);
   const samples = summary.samples + summary.histograms;
   return { key, body, summary, samples, headers, runs: runs?.ok === true ? runs : { keys: [], scrapes: [] } };
+}
+
+/** A sender that its URL names has no guests. */
+function guestsAmong(
+  { guests, tenant, named }: IncomingRequest,
+  parts: readonly RequestPart[],
+): ReadonlySet<RequestPart> {
+  const found = guests?.among(tenant, parts);
+  return found === undefined || named.cluster !== undefined ? new Set() : found;
 }
 
 function isTooLong(key: GroupKey): boolean {
@@ -148,29 +164,28 @@ function planSplit(
   const parts: Part[] = [];
   if (result.groups.some(({ key }) => isTooLong(key))) return refuseTooLong();
   const groups = withAllDownTargets(result.groups).map((group) => withRuns(request, group));
-  const guests = request.guests?.among(tenant, groups);
+  const guests = guestsAmong(request, groups);
   const ended = guestsWithTrueEnds(
-    groups.filter((group) => guests?.has(group) === true),
+    groups.filter((group) => guests.has(group)),
     groups,
   );
-  const agents = findAgents(request, data, summary, groups);
+  const unpaired = unpairedNames(request, data, { summary, groups }, settings.roleOf);
+  const agents = request.agents?.find(tenant, unpaired) ?? new Map<string, never>();
   for (const group of groups) {
-    const origin = { isGuest: guests?.has(group) === true, hasTrueEnds: ended.has(group), agent: agents.sender };
+    const agent = isUnpaired(group.key) ? agentOfGroup(group.key, unpaired, agents) : undefined;
+    const origin = { isGuest: guests.has(group), hasTrueEnds: ended.has(group), agent };
     const refusal = addGroup({ records, parts }, request, group, origin, settings);
     if (refusal !== undefined) return refusal;
   }
-  records.push(...agentNotes(request, agents, records, settings));
-  return { ok: true, records, parts, names: [...namesOf(groups), ...agents.names], summary, untouched: false };
+  const { notes, unannounced: unannouncedAgents } = agentNotes(request, agents, records, settings);
+  const names = [...namesOf(groups), ...unpaired.map(({ cluster, hasUp }) => ({ cluster, hasUp }))];
+  return { ok: true, records: [...records, ...notes], parts, names, unannouncedAgents, summary, untouched: false };
 }
 
-function namesOf(groups: readonly ListedGroup[]): readonly SentName[] {
-  return groups
-    .toSorted((a, b) => b.samples - a.samples)
-    .flatMap(({ key, runs, summary }) =>
-      key.kind === 'pair'
-        ? [{ cluster: key.cluster, replica: key.replica, targets: runs.keys, hasUp: summary.upSamples > 0 }]
-        : [],
-    );
+function namesOf(groups: readonly Group[]): readonly SentName[] {
+  return groups.flatMap(({ key, summary }) =>
+    key.kind === 'pair' ? [{ cluster: key.cluster, hasUp: summary.upSamples > 0 }] : [],
+  );
 }
 
 /**
@@ -204,7 +219,7 @@ function addGroup(
 ): Refusal | undefined {
   const body = compress(group.body);
   if (body.length <= settings.maxRecordBytes) {
-    const headers = buildHeaders(request, group, origin);
+    const headers = buildHeaders(request, group, origin, settings);
     records.push(buildRecord({ ...request, body }, group.body, headers, group.key, settings));
     parts.push({ headers, sizeBytes: body.length });
     return undefined;
@@ -276,6 +291,7 @@ function buildHeaders(
   { tenant, labels, protocol, receivedAtMs, isResuming, counters }: IncomingRequest,
   { key, body: data, summary, headers: runHeaders }: ListedGroup,
   { isGuest, hasTrueEnds, agent }: Origin,
+  { roleOf }: PlanSettings,
 ): SamplesHeaders {
   const { minTimestampMs, maxTimestampMs, upSamples, downSamples } = summary;
   const headers: Writable<SamplesHeaders> = {
@@ -290,6 +306,7 @@ function buildHeaders(
     const { cluster, replica } = key;
     headers.pair = isGuest ? { cluster, replica, isGuest } : { cluster, replica };
     if (key.shard !== undefined) headers.shard = key.shard;
+    else if (isOnlyLabel(roleOf(cluster))) headers.isLabel = true;
     if (labels.defaults !== undefined) headers.replicaLabel = labels.replicaLabel;
     if (isResuming === true) headers.resumed = true;
     if (hasTrueEnds === true) headers.trueEnds = true;

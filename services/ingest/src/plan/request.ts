@@ -26,8 +26,6 @@ export interface IncomingRequest {
   readonly receivedAtMs: number;
   /** It is one of the first requests after a start or a failed append. */
   readonly isResuming?: boolean;
-  /** A Prometheus has sent it, so its series come from one server. */
-  readonly isFromPrometheus?: boolean;
   /** How its records are stored. The default is `snappy`. */
   readonly encoding?: Encoding | undefined;
   /** Chooses the `up` series that the summary lists. */

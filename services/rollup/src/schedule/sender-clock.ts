@@ -76,7 +76,7 @@ export class SenderClock {
 
   /** Whether its silence is a lack, which may yet be made up for. */
   get isMissed(): boolean {
-    return this.standing !== 'retired' && this.standing !== 'gone';
+    return this.standing === 'expected' || this.standing === 'relieved';
   }
 
   /** Whether dedup's clock says that it is sending a backlog. */

@@ -31,6 +31,7 @@ export interface RollupConfig extends StreamConfig {
   };
   readonly dedup: {
     readonly cluster_label: string;
+    readonly names: RuleConfig['dedup']['names'];
     readonly overrides: readonly { readonly tenant: string; readonly cluster_label?: string | undefined }[];
     readonly ephemeral_clusters: readonly string[];
     readonly forget_after: number;
@@ -68,7 +69,7 @@ export function ruleConfigOf({ rollup, web, dedup, stream, forward }: RollupConf
   return {
     rollup: { ...planned, alerting: { enabled, external_labels, silent_cluster, ...urlOf(rollup.alerting) } },
     web: urlOf(web),
-    dedup: { cluster_label: dedup.cluster_label, overrides: dedup.overrides },
+    dedup: { cluster_label: dedup.cluster_label, names: dedup.names, overrides: dedup.overrides },
     stream: { samples_retention_time: stream.samples_retention_time },
     forward: { targets: forward.targets.map(({ name }) => ({ name })) },
     seen: { files: new Map(), texts: new Map() },

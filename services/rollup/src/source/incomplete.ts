@@ -1,6 +1,6 @@
 // Decides which evaluations count as incomplete. A recorded value that lacks a sample is wrong for good. Alerts run
 // without the newest samples at every restart or failover of a sender, as they would in a store, and catch up.
-import { compileAnchored } from '@tandem/prometheus/series';
+import { matchesAny } from '@tandem/prometheus/series';
 import { hasRecordingRules, type Leaf } from '@tandem/rules/groups';
 import { isRecordingLane, recordingLaneOf } from '@tandem/rules/lanes';
 
@@ -14,8 +14,8 @@ const ALERTS_LACK_MS = 60_000;
 
 /** Returns a test for the clusters whose silence is no lack. Their samples still count if they come late after all. */
 export function ephemeralAmong(patterns: readonly string[] = []): (name: SenderName) => boolean {
-  const compiled = patterns.map(compileAnchored);
-  return ({ cluster }) => cluster !== '' && compiled.some((each) => each.ok && each.value.matches(cluster));
+  const isEphemeral = matchesAny(patterns);
+  return ({ cluster }) => cluster !== '' && isEphemeral(cluster);
 }
 
 /** Marks and returns the senders that a group reads and that have not come as far as its evaluation. */

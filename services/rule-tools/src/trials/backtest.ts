@@ -3,7 +3,7 @@ import { counted, firstFew, unreadableNote } from '@tandem/admin/text/words';
 import type { RecordReader } from '@tandem/log';
 import type { Label } from '@tandem/prometheus/series';
 import { type RollupConfig, rollupSettings } from '@tandem/rollup/setup';
-import { externalOf } from '@tandem/rule-sources';
+import { externalOf, perClusterSettings } from '@tandem/rule-sources';
 import type { RuleGroup } from '@tandem/rules/planning';
 
 import type { TestedRule } from '../backtest/backtest.ts';
@@ -20,6 +20,7 @@ export interface BacktestSettings {
   readonly topic: string;
   readonly maxDecodedBytes: number;
   readonly external: ReturnType<typeof externalOf>;
+  readonly isLabel: RuleGroup['isLabel'];
   readonly defaultStepMs: number;
   /** Senders have delivered their samples after this time. */
   readonly settledAfterMs: number;
@@ -31,6 +32,7 @@ export function backtestSettings(config: RollupConfig): BacktestSettings {
     topic: topics.deduped,
     maxDecodedBytes,
     external: externalOf(config),
+    isLabel: perClusterSettings(config.dedup).isLabel,
     defaultStepMs: config.rollup.evaluation_interval,
     settledAfterMs: config.dedup.watermark_delay,
   };
@@ -76,7 +78,11 @@ export async function backtestRules(
   settings: BacktestSettings,
   request: BacktestRequest,
 ): Promise<BacktestOutcome> {
-  const { tried, running, nowMs } = request;
+  const { nowMs } = request;
+  const { isLabel } = settings;
+  const withLabels = (group: RuleGroup): RuleGroup => ({ ...group, ...(isLabel && { isLabel }) });
+  const tried = request.tried.map(withLabels);
+  const running = request.running.map(withLabels);
   const identityOf = ({ record, labels }: RuleGroup['rules'][number]): string => JSON.stringify([record, labels]);
   const replaced = new Set(tried.flatMap(({ rules }) => rules.map(identityOf)));
   const inPlace = running.map((group) => {

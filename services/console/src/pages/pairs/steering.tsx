@@ -72,6 +72,10 @@ export function Steering({ pair, onDone }: SteeringProps): JSX.Element {
         whyNot={isAbsent ? undefined : 'It still sends.'}
       >
         <p>Tandem forgets it, which ends its findings and its alert. If it sends again, it counts as new.</p>
+        <p>
+          If the name is only a label of some scrape targets, add it to <code>dedup.names.labels</code> instead. It then
+          never counts as a cluster.
+        </p>
         <Reason />
       </Confirm>
     </div>

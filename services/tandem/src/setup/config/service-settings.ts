@@ -1,6 +1,7 @@
 import { type DedupSettings, dedupSettings as settingsOfDedup, labelsOfTenants } from '@tandem/dedup';
 import { type ForwardSettings, targetSettings } from '@tandem/forward';
 import { type IngestSettings, limitSettings, type TenantSettings } from '@tandem/ingest';
+import { rolesOf } from '@tandem/prometheus/series';
 import { topicName } from '@tandem/log';
 import { MAX_BODY_BYTES, MAX_RECORD_BYTES } from '@tandem/records';
 import { forwardsRollups } from '@tandem/rollup/setup';
@@ -15,6 +16,7 @@ export function ingestSettings(config: TandemConfig): IngestSettings {
     topic: topicName(stream.kafka.topic_prefix, 'samples'),
     heartbeatsTopic: topicName(stream.kafka.topic_prefix, 'heartbeats'),
     spread: stream.spread,
+    roleOf: rolesOf(config.dedup.names),
     firstSeriesDecides: ingest.first_series_decides,
     tenantHeader: ingest.tenant_header.toLowerCase(),
     defaultTenant: ingest.default_tenant,

@@ -95,24 +95,16 @@ describe('an agent with a cluster label and no replica label', () => {
       scrape: (at) => (isFirst(at) ? [scraped(at, EDGE, METRICS)] : []),
       arrival: cutOff(100, 555),
     };
-    await play(
-      [others, first].map((agent) => ({ ...agent, isVmagent: true })),
-      async ({ stage }) => {
-        await stage.passTo(420, STEP);
-        await stage.restartAt(420);
-        await stage.passTo(690, STEP);
-        await expectRight(
-          stage,
-          { rule: 'own_x edge', metric: 'x', oracle: sum },
-          { from: 90, until: 240, every: STEP },
-        );
-      },
-    );
+    await play([others, first], async ({ stage }) => {
+      await stage.passTo(420, STEP);
+      await stage.restartAt(420);
+      await stage.passTo(690, STEP);
+      await expectRight(stage, { rule: 'own_x edge', metric: 'x', oracle: sum }, { from: 90, until: 240, every: STEP });
+    });
   });
 
   test('is waited for if one request of a vmagent is overtaken by the next ones', async () => {
     const only = (isWanted: (at: number) => boolean): Agent => ({
-      isVmagent: true,
       scrape: (at) => (isWanted(at) ? [scraped(at, EDGE, METRICS)] : []),
     });
     const retried = { ...only((at) => at === 106), arrival: cutOff(100, 160) };
@@ -205,10 +197,9 @@ describe('a Prometheus without a cluster label', () => {
   const own = (at: number): ReturnType<typeof scraped> => scraped(at, { job: 'self' }, ['up']);
   const scrapes: Readonly<Record<string, Agent['scrape']>> = {
     'an exporter with the label': (at) => [own(at), ...(at < 100 ? [scraped(at, DB, ['x'])] : [])],
-    'a target with the label, which has once shared a request': (at) =>
-      at === 31
-        ? [[...own(at), ...scraped(at, DB, METRICS)]]
-        : [own(at), ...(at < 100 ? [scraped(at, DB, METRICS)] : [])],
+    'a target with the label, which ends with markers beside other series': (at) => [
+      [...own(at), ...(at < 120 ? scraped(at, DB, METRICS, at >= 100) : [])],
+    ],
     'a target with the label, which ends with markers': (at) => [
       own(at),
       ...(at < 120 ? [scraped(at, DB, METRICS, at >= 100)] : []),

@@ -20,8 +20,8 @@ export type Labels = Readonly<Record<string, string>>;
 export interface Agent {
   /** Returns the requests of the scrape at a second. */
   readonly scrape: (at: number) => readonly (readonly SeriesInput[])[];
-  /** Sends vmagent's user agent. Tandem then allows for a relay, and for requests that overtake each other. */
-  readonly isVmagent?: boolean;
+  /** The query of its URL, such as `cluster=prod`. */
+  readonly query?: string;
   /** The second of its first scrape. */
   readonly from?: number;
   /** Returns the second at which a scrape reaches ingest. */
@@ -48,9 +48,13 @@ export class Agents {
   readonly #queues: { readonly agent: Agent; next: number }[];
   #records: OutgoingRecord[] = [];
   #seconds = 0;
-  #ingest = this.#start();
+  readonly #dedup: object;
+  #ingest: ReturnType<typeof createIngest>;
 
-  constructor(agents: readonly Agent[]) {
+  /** @param dedup that section of the configuration */
+  constructor(agents: readonly Agent[], dedup: object = {}) {
+    this.#dedup = dedup;
+    this.#ingest = this.#start();
     this.#queues = agents.map((agent) => ({ agent, next: agent.from ?? 1 }));
   }
 
@@ -78,7 +82,7 @@ export class Agents {
     return createIngest({
       log: { partitions: () => Promise.resolve(PARTITIONS), append },
       reader: new MemoryLog(new MemoryLogStorage()),
-      settings: ingestSettings(configFromText('')),
+      settings: ingestSettings(configFromText(JSON.stringify({ dedup: this.#dedup }))),
       metrics: createMetrics({ version: 'test', processMetrics: false }),
       logger: NO_LOGGER,
       clock: SYSTEM_CLOCK,
@@ -86,15 +90,15 @@ export class Agents {
     });
   }
 
-  async #send(series: readonly SeriesInput[], { isVmagent }: Agent): Promise<void> {
+  async #send(series: readonly SeriesInput[], { query }: Agent): Promise<void> {
     const route = this.#ingest.routes.find(({ path }) => path === PATH);
     const response = await route?.handler({
       method: 'POST',
       path: PATH,
       params: {},
-      query: new URLSearchParams(),
+      query: new URLSearchParams(query),
       remoteAddress: '127.0.0.1',
-      headers: { ...REQUEST_HEADERS.v1, 'user-agent': isVmagent === true ? 'vmagent' : 'Prometheus/3.5.0' },
+      headers: REQUEST_HEADERS.v1,
       signal: new AbortController().signal,
       readBody: () => Promise.resolve({ outcome: 'read', bytes: Buffer.from(compress(encode('v1', series))) }),
     });

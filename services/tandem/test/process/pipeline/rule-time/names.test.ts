@@ -1,4 +1,4 @@
-// A value of the label `cluster` that no sender calls itself by is just a label, as in Prometheus.
+// A name is a cluster if a URL says so or an `up` bears it, unless `dedup.names` decides. Any other is just a label.
 import { describe, expect, test } from '@jest/globals';
 
 import { type Agent, Agents, type Labels, SCRAPE_INTERVAL, scraped } from './agents.ts';
@@ -87,15 +87,17 @@ test.each([15, 60])(
 );
 
 /** Returns the pages of six minutes as `name cluster`, for an alert that fires while `x` was seen within a minute. */
-async function storyOf(senders: readonly Agent[]): Promise<readonly string[]> {
+async function storyOf(senders: readonly Agent[], dedup: object = {}): Promise<readonly string[]> {
   const pager = new Pager();
   const interval = `${SCRAPE_INTERVAL}s`;
   const groups = [{ name: 'fleet', interval, rules: [{ alert: 'Seen', expr: 'count_over_time(x[1m])' }] }];
-  const { arrivals } = new Agents([...senders, BYSTANDER]);
-  const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager });
+  const { arrivals } = new Agents([...senders, BYSTANDER], dedup);
+  const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager, dedup });
   await stage.run(() => stage.passTo(360, 5));
   return pager.pages.map(({ name, cluster, isFiring }) => `${name} ${cluster} ${isFiring ? 'fires' : 'ends'}`);
 }
+
+const DB_IS_A_LABEL = { names: { labels: ['db'] } };
 
 describe.each([
   ['a pair', ['a', 'b']],
@@ -111,16 +113,67 @@ describe.each([
     });
   }
 
-  // Prometheus writes no stale markers if a whole job is removed, or a target during a restart.
+  // Prometheus writes no stale markers if a whole job is removed, so that looks like the death of a relayed site.
+  test('a job that ends without markers pages, and its alerts are held', async () => {
+    const pages = await storyOf(server(['x'], 110));
+    expect(pages.toSorted()).toEqual(['Seen db fires', 'Seen prod fires', 'TandemClusterSilent db fires']);
+  });
+
   test.each([
-    ['few', ['x']],
-    ['most', ['x', 'a', 'b', 'c']],
-  ])('a job with %s of its series can end without markers, and nobody is paged', async (_size, others) => {
-    expect((await storyOf(server(others, 110))).toSorted()).toEqual([
-      'Seen db ends',
-      'Seen db fires',
+    ['few', ['x'], DB_IS_A_LABEL],
+    ['most', ['x', 'a', 'b', 'c'], { names: { clusters: ['prod|edge'] } }],
+  ])('a job with %s of its series ends without a page if its name is only a label', async (_size, others, dedup) => {
+    const pages = await storyOf(server(others, 110), dedup);
+    expect(pages.toSorted()).toEqual(['Seen db ends', 'Seen db fires', 'Seen prod fires']);
+  });
+
+  test('both names page when it dies, whichever has more series, and all alerts are held', async () => {
+    const pages = await storyOf(server(['x', 'a', 'b', 'c'], Infinity, 140));
+    const silent = ['TandemClusterSilent db fires', 'TandemClusterSilent prod fires'];
+    expect(pages.toSorted()).toEqual(['Seen db fires', 'Seen prod fires', ...silent]);
+  });
+
+  test('only the cluster pages when it dies, if the other name is a label', async () => {
+    const pages = await storyOf(server(['x'], Infinity, 140), DB_IS_A_LABEL);
+    expect(pages.filter((page) => !page.startsWith('Seen db'))).toEqual([
       'Seen prod fires',
+      'TandemClusterSilent prod fires',
     ]);
+  });
+
+  test('rules for each cluster miss nothing in a label, and still see its series', async () => {
+    const pager = new Pager();
+    const interval = `${SCRAPE_INTERVAL}s`;
+    const rules = [
+      { alert: 'Lacks', expr: 'absent(y)' },
+      { alert: 'Lacked', expr: 'max_over_time(absent(y)[1m:15s])', for: '90s' },
+      { alert: 'Has', expr: 'x > 0' },
+    ];
+    const groups = [{ name: 'own alerts', interval, rules }];
+    const dedup = DB_IS_A_LABEL;
+    const { arrivals } = new Agents([...server(['x'], Infinity), BYSTANDER], dedup);
+    const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager, dedup });
+    await stage.run(() => stage.passTo(180, 5));
+    const pages = pager.pages.map(({ name, cluster }) => `${name} ${cluster}`);
+    expect(pages.toSorted()).toEqual(['Has db', 'Has prod', 'Lacked edge', 'Lacks edge']);
+  });
+
+  test.each(['30m', '2m'])('declaring the name a label ends its page, with the idle timeout %s', async (idle) => {
+    const pager = new Pager();
+    const interval = `${SCRAPE_INTERVAL}s`;
+    const groups = [{ name: 'fleet', interval, rules: [{ alert: 'Never', expr: 'x < 0' }] }];
+    const dedup = { idle_timeout: idle };
+    const { arrivals } = new Agents([...server(['x'], 50), BYSTANDER]);
+    const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager, dedup });
+    await stage.run(async () => {
+      await stage.passTo(210, 5);
+      Object.assign(dedup, DB_IS_A_LABEL);
+      stage.writeRules(groups, 'rules.yml');
+      await stage.restartAt(210);
+      await stage.passTo(270, 5);
+    });
+    expect(pager.pages.at(0)).toMatchObject({ name: 'TandemClusterSilent', cluster: 'db', isFiring: true });
+    expect(pager.pages.at(-1)).toMatchObject({ name: 'TandemClusterSilent', cluster: 'db', isFiring: false });
   });
 
   test.each([
@@ -132,10 +185,12 @@ describe.each([
   });
 });
 
-test('recording rules catch up after a job with another name has ended without markers, and lack nothing', async () => {
+test('recording rules catch up after the job of a label has ended without markers, and lack nothing', async () => {
   const senders = pair((at, show) => [[...show(PROD, ['up', 'x']), ...(at > 110 ? [] : show(DB, ['up', 'x']))]]);
-  const { arrivals } = new Agents([...senders, BYSTANDER]);
-  const stage = new Stage({ rules: { total: 'sum(x)' }, interval: `${SCRAPE_INTERVAL}s`, requests: [], arrivals });
+  const dedup = DB_IS_A_LABEL;
+  const { arrivals } = new Agents([...senders, BYSTANDER], dedup);
+  const interval = `${SCRAPE_INTERVAL}s`;
+  const stage = new Stage({ rules: { total: 'sum(x)' }, interval, requests: [], arrivals, dedup });
   await stage.run(async () => {
     await stage.passTo(330, 5);
     expect(await stage.progressOf('total')).toBeGreaterThanOrEqual(330 - SCRAPE_INTERVAL);
@@ -164,14 +219,36 @@ test('a pair that dies is missed, although the cluster whose name one of its tar
 });
 
 test.each([
-  ['a vmagent', true, [['a'], ['b']]],
-  ['a Prometheus', false, [['a', 'b']]],
-])('a pair that dies behind %s that relays another is missed', async (_, isVmagent, requests) => {
+  ['its own', [['a'], ['b']]],
+  ['shared', [['a', 'b']]],
+])('a pair that dies behind a relay is missed, if each replica has %s requests', async (_, requests) => {
   const ofReplica = (at: number, replica: string): Series =>
     (at > 100 ? [PROD] : [PROD, DB]).flatMap((labels) => scraped(at, { ...labels, __replica__: replica }, ['up']));
   const scrape: Agent['scrape'] = (at) =>
     [...requests, ['a']].map((replicas, index) => replicas.flatMap((replica) => ofReplica(at + index / 10, replica)));
-  expect(await storyOf([{ isVmagent, scrape }])).toEqual(['TandemClusterSilent db fires']);
+  expect(await storyOf([{ scrape }])).toEqual(['TandemClusterSilent db fires']);
+});
+
+test.each<[string, Agent, object]>([
+  ['its URL', { query: 'cluster=db', scrape: (at) => (at > 100 ? [] : [scraped(at, { job: 'push' }, ['y'])]) }, {}],
+  ['the key', { scrape: (at) => (at > 100 ? [] : [scraped(at, AGENT, ['y'])]) }, { names: { clusters: ['db|edge'] } }],
+])('a single sender without up is missed if %s calls it a cluster', async (_, sender, dedup) => {
+  expect(await storyOf([sender], dedup)).toEqual(['TandemClusterSilent db fires']);
+});
+
+test('a dead agent is missed although another sends more series with its name than with its own', async () => {
+  const agent: Agent = { scrape: (at) => (at > 100 ? [] : [scraped(at, AGENT, ['up'])]) };
+  const watcher: Agent = {
+    scrape: (at) => [scraped(at, PROD, ['up']), [...scraped(at, PROD, ['y']), ...scraped(at, DB, ['a', 'b', 'c'])]],
+  };
+  expect(await storyOf([agent, watcher])).toEqual(['TandemClusterSilent db fires']);
+});
+
+test('a dead agent is missed behind a relay that also has series without a cluster', async () => {
+  const relay: Agent = {
+    scrape: (at) => [[...scraped(at, { job: 'self' }, ['up']), ...(at > 100 ? [] : scraped(at, AGENT, ['up', 'x']))]],
+  };
+  expect(await storyOf([relay])).toEqual(['Seen db fires', 'TandemClusterSilent db fires']);
 });
 
 test('no evaluation is said to lack the samples of a name whose exporter was removed', async () => {

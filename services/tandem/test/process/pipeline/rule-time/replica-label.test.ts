@@ -71,7 +71,7 @@ test('no alert sees a gap if vmagents take back the removal of their replica lab
   const pager = new Pager();
   const interval = `${SCRAPE_INTERVAL}s`;
   const rules = [{ alert: 'Busy', expr: `sum by (cluster) (rate(x[1m])) > ${0.9 * MACHINES}` }];
-  const { arrivals } = new Agents(servers.map((each) => ({ ...each, isVmagent: true })));
+  const { arrivals } = new Agents(servers);
   const groups = [{ name: 'fleet', interval, rules }];
   const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager });
   await stage.run(() => stage.passTo(END, SCRAPE_INTERVAL / 3));

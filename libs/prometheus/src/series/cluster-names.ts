@@ -1,0 +1,38 @@
+import { compileAnchored } from './matcher.ts';
+
+/** What an operator has said about the values of the cluster label. Each entry is a pattern for a whole value. */
+export interface DeclaredNames {
+  readonly clusters: readonly string[];
+  readonly labels: readonly string[];
+}
+
+/**
+ * A name is `unlisted` if there is a list of clusters that lacks it, which makes it a label too. It is `open` if the
+ * operator has said nothing about it. It is then a cluster if a sender's URL says so, or if an `up` bears it.
+ */
+export type NameRole = 'cluster' | 'label' | 'unlisted' | 'open';
+
+export type RoleOf = (name: string) => NameRole;
+
+/** A name that both lists have is a label, so that the second can make exceptions to the first. */
+export function rolesOf({ clusters, labels }: DeclaredNames): RoleOf {
+  const isCluster = matchesAny(clusters);
+  const isLabel = matchesAny(labels);
+  return (name) => {
+    // Series without the cluster label have no name about which anything could be said.
+    if (name === '') return 'open';
+    if (isLabel(name)) return 'label';
+    if (clusters.length === 0) return 'open';
+    return isCluster(name) ? 'cluster' : 'unlisted';
+  };
+}
+
+export function isOnlyLabel(role: NameRole): boolean {
+  return role === 'label' || role === 'unlisted';
+}
+
+/** Returns a test for whole names. A pattern that does not compile matches none. */
+export function matchesAny(patterns: readonly string[]): (name: string) => boolean {
+  const compiled = patterns.map(compileAnchored);
+  return (name) => compiled.some((each) => each.ok && each.value.matches(name));
+}
