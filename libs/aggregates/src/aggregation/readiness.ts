@@ -1,7 +1,7 @@
 // Decides how long an interval of an aggregate waits for its samples.
 import type { MetricKind } from '../entries/index.ts';
 import { LATE_MS } from '../forms/form.ts';
-import { type Cluster, RESUMING_MS } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
 import type { Series } from './series.ts';
 import type { Slot } from './slot.ts';
 
@@ -29,8 +29,6 @@ interface WaitingAggregate {
 export const DELIVERY_MS = 6000;
 /** A fill comes within this time, and a request on a dead connection times out after it. */
 const BACKLOG_MS = 30_000;
-/** A silence that is longer than this is an outage. One at a failover is shorter. */
-const OUTAGE_MS = 45_000;
 /** The last samples of a cluster that stays silent are sent before a store finds them too old. */
 const SILENT_MS = 1_800_000;
 
@@ -54,7 +52,7 @@ export function isReady(
   const deadlineMs = Math.max(
     cutMs + (hasAny ? DELIVERY_MS : BACKLOG_MS),
     lateMs + (lateMs > cutMs + LATE_MS ? BACKLOG_MS : DELIVERY_MS),
-    endOfBacklog(cluster, cutMs, nowMs),
+    cluster.endOfBacklog(cutMs),
   );
   return cluster.newestMs > cutMs && nowMs >= deadlineMs;
 }
@@ -66,15 +64,4 @@ export function isReady(
  */
 function isInStore({ isStale, timeMs, members }: WaitingAggregate): boolean {
   return !isStale || members.some(({ state, heldMs }) => state === 'taken' && heldMs > timeMs);
-}
-
-/**
- * Returns until when the backlog of a cluster's last silence may still bring samples of an interval. That is for as long
- * as samples from that silence keep coming, or as a queue is known not to have resumed. Series that are merely missing
- * do not show that, because they may have ended.
- */
-function endOfBacklog({ pausedMs, resumedMs, lateMs, reports }: Cluster, cutMs: number, nowMs: number): number {
-  if (lateMs < resumedMs || cutMs < pausedMs - BACKLOG_MS) return 0;
-  const isResuming = resumedMs - pausedMs > OUTAGE_MS && nowMs < resumedMs + RESUMING_MS;
-  return isResuming && reports.lacksAny(pausedMs, pausedMs - BACKLOG_MS, resumedMs) ? Infinity : lateMs + BACKLOG_MS;
 }

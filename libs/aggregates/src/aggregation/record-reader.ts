@@ -1,7 +1,6 @@
 import { fromMessage, type HistogramMessage } from '@tandem/prometheus/histogram';
 import type { Label } from '@tandem/prometheus/series';
-import { labelValue, sortedLabels, type Value } from '@tandem/promql';
-import { METRIC_NAME } from '@tandem/promql/syntax';
+import { sortedLabels, type Value } from '@tandem/promql';
 import type { Family, SampleReader } from '@tandem/remote-write';
 
 import type { Aggregated } from '../forms/form.ts';
@@ -39,8 +38,6 @@ export class RecordReader implements SampleReader {
   #unplaced: Unplaced | undefined;
   /** Whether the present series has no place, although the target does not get it raw. */
   #isLeftOut = false;
-  /** The present series, if it is an `up`. No entry takes that, and it is looked at in every record. */
-  #report: Unplaced | undefined;
 
   constructor(options: ReaderOptions) {
     this.#options = options;
@@ -49,7 +46,6 @@ export class RecordReader implements SampleReader {
   series(high: number, low: number, readLabels: () => readonly Label[]): number {
     const { tenant, version } = this.#options;
     this.#isLeftOut = false;
-    this.#report = undefined;
     const known = tenant.find(high, low);
     if (known === undefined && tenant.isPassed(high, low, version)) return -1;
     this.#unplaced =
@@ -94,11 +90,6 @@ export class RecordReader implements SampleReader {
     const former = tenant.find(high, low);
     const scope = version.scopeOf(tenant.name, labels);
     this.#unplaced = undefined;
-    if (former === undefined && scope === undefined && labelValue(labels, METRIC_NAME) === 'up') {
-      this.#turnTo(undefined);
-      this.#report = unplaced;
-      return;
-    }
     if (former === undefined && scope !== undefined && !room.admits(tenant, scope.key, labels)) {
       this.#turnTo(undefined);
       this.#isLeftOut = schedule.formOf(version, scope, arrival.appendedMs) !== undefined;
@@ -112,7 +103,6 @@ export class RecordReader implements SampleReader {
 
   #read(timeMs: number, value: Value | undefined): void {
     if (this.#unplaced !== undefined) this.#place(this.#unplaced, timeMs);
-    if (this.#report !== undefined) this.#noteReport(this.#report, timeMs, value);
     if (this.#isLeftOut && value !== undefined) this.overBudget++;
     if (this.#placed === undefined) return;
     const { series, metric } = this.#placed;
@@ -144,17 +134,6 @@ export class RecordReader implements SampleReader {
     }
   }
 
-  #noteReport({ low, labels }: Unplaced, timeMs: number, value: Value | undefined): void {
-    const { tenant, version, arrival } = this.#options;
-    const cluster = tenant.clusters.get(version.clusterOf(tenant.name, labels));
-    if (value === undefined) {
-      cluster?.reports.end(low);
-      return;
-    }
-    cluster?.reports.note(low, timeMs);
-    cluster?.noteTaken(timeMs, arrival.appendedMs);
-  }
-
   #passRaw({ series, output }: Placed, timeMs: number): void {
     if (series.state === 'taken') output.release(series, timeMs, this.#options.arrival.appendedMs);
     series.dueMs = series.isLive ? 2 * timeMs - series.timeMs : Infinity;
@@ -167,8 +146,6 @@ export class RecordReader implements SampleReader {
     const scrapeMs = series.scrapeMsAt(timeMs, form.scrapeMs);
     const spansRestore = series.value !== undefined && series.timeMs < restoredMs && restoredMs <= appendedMs;
     const followsRestore = spansRestore && timeMs - series.timeMs > GAP_SCRAPES * scrapeMs;
-    // Prometheus dates the stale markers of a target back.
-    if (value !== undefined) metric.cluster.noteTaken(timeMs, appendedMs);
     // A wider entry also takes series for the first time, in pods that it knows.
     const isNewInPod =
       series.isFirst && series.valueMs > version.fromMs + 2 * scrapeMs && metric.job.continuedMs.has(series.valueMs);

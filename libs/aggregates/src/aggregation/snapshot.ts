@@ -7,7 +7,6 @@ import type { AggregatorState } from '@tandem/records';
 import { GAUGE_OPERATORS, METRIC_KINDS } from '../entries/index.ts';
 import { metricNameOf } from '../forms/version.ts';
 import type { Aggregation } from './aggregation.ts';
-import type { Cluster } from './cluster.ts';
 import type { Job } from './job.ts';
 import { LateGrowth } from './late-growth.ts';
 import type { Metric } from './metric.ts';
@@ -40,29 +39,20 @@ export function* snapshotOf({ tenants }: Aggregation): Generator<AggregatorState
         [part, size, outputs] = [[], 0, undefined];
       }
     }
-    for (const cluster of tenant.clusters.values()) {
-      const stored = storedReports(cluster);
-      if (stored.continuedMs.length > 0) part.push(stored);
-      if ((size += stored.continuedMs.length) < SERIES_PER_PART) continue;
-      yield { metrics: part.splice(0) };
-      size = 0;
-    }
   }
   yield { metrics: part };
 }
 
 /** Adds the next part of a snapshot to an aggregation that has read nothing else. */
 export function restoreInto(aggregation: Aggregation, { metrics }: AggregatorState): void {
-  for (const { key, entryType, versionMs, continuedMs, outputs, ...clusterTimes } of metrics) {
-    const [tenantName, clusterName] = metricNameOf(key);
-    const tenant = aggregation.tenantOf(tenantName);
-    if (outputs.length === 0) {
-      tenant.clusters.get(clusterName)?.reports.restore(continuedMs);
-      continue;
-    }
+  for (const { key, entryType, versionMs, continuedMs, outputs, ...times } of metrics) {
+    // Earlier releases store a cluster's `up` series as a metric without aggregates.
+    if (outputs.length === 0) continue;
+    const tenant = aggregation.tenantOf(metricNameOf(key)[0]);
     const metric = tenant.metricOf(key);
     Object.assign(metric, { versionMs, entryType: METRIC_KINDS.find((kind) => kind === entryType) });
-    Object.assign(metric.cluster, clusterTimes);
+    const { newestMs, heardMs: beganMs, pausedMs: completeMs, resumedMs, lateMs: behindAtMs } = times;
+    Object.assign(metric.cluster, { newestMs, beganMs, completeMs, resumedMs, behindAtMs });
     for (const timeMs of continuedMs) metric.job.continuedMs.add(timeMs);
     for (const stored of outputs) restoreOutput(stored, metric, tenant);
   }
@@ -71,18 +61,10 @@ export function restoreInto(aggregation: Aggregation, { metrics }: AggregatorSta
 /** Only the first metric of a job has its scrapes. */
 function storedMetric(metric: Metric, outputs: StoredOutput[], storedJobs: Set<Job>): StoredMetric {
   const { key, entryType = '', versionMs, cluster, job } = metric;
-  const { newestMs, heardMs, pausedMs, resumedMs, lateMs } = cluster;
+  const { newestMs, beganMs: heardMs, completeMs: pausedMs, resumedMs, behindAtMs: lateMs } = cluster;
   const continuedMs = storedJobs.has(job) ? [] : [...job.continuedMs];
   storedJobs.add(job);
   return { key, entryType, versionMs, newestMs, heardMs, pausedMs, resumedMs, lateMs, continuedMs, outputs };
-}
-
-/** A cluster's `up` series are stored as a metric without aggregates, which earlier releases read and then forget. */
-function storedReports(cluster: Cluster): StoredMetric {
-  const { tenant, name, reports, newestMs, heardMs, pausedMs, resumedMs, lateMs } = cluster;
-  const key = JSON.stringify([tenant, name, '', 'up']);
-  const times = { newestMs, heardMs, pausedMs, resumedMs, lateMs };
-  return { ...times, key, entryType: '', versionMs: 0, continuedMs: reports.stored, outputs: [] };
 }
 
 function storedOutput(output: Output): StoredOutput {

@@ -177,7 +177,6 @@ export class Tenant {
         if (used.has(job)) job.forget(cluster.newestMs);
         else cluster.jobs.delete(name);
       }
-      cluster.forgetReports();
       if (cluster.jobs.size === 0) this.clusters.delete(cluster.name);
     }
   }

@@ -12,6 +12,10 @@ export interface Arrival {
   readonly appendedMs: number;
   /** The time of its newest sample. */
   readonly newestMs: number;
+  /** While dedup says that its sender is behind, the time up to which that is complete. */
+  readonly behindMs?: number | undefined;
+  /** The time of its oldest sample, if dedup has emitted it to fill a hole. */
+  readonly filledMs?: number | undefined;
 }
 
 type ScopeFinder = (version: Version) => MetricScope | undefined;

@@ -154,7 +154,7 @@ export const HEADER_GROUPS = {
     highTimestampMs: header('high-ts', TIME, '3a42f4e', ['dedup', 'forward']).means(
       'The newest sample of the partition’s earlier records. Nothing newer can repeat one of them.',
     ),
-    fill: header('fill', NUMBER, '3a42f4e', ['dedup', 'audit', 'commands']).means(
+    fill: header('fill', NUMBER, '3a42f4e', ['dedup', 'audit', 'forward', 'commands']).means(
       'The offset in `samples` at which it was emitted, if it closes a hole or has waited for that.',
     ),
     reason: header('reason', keyIn(MERGE_REASONS), '7b0213ac', ['audit', 'commands']).means(
@@ -184,7 +184,7 @@ export const HEADER_GROUPS = {
     heldMarkerMs: header('held-marker-ts', TIME, '5a7df2f6', ['rollup']).means(
       'The oldest stale marker that waits and lies close to its series’ last sample.',
     ),
-    behindMs: header('behind-ts', TIME, '7b0213ac', ['rollup', 'commands']).means(
+    behindMs: header('behind-ts', TIME, '7b0213ac', ['forward', 'rollup', 'commands']).means(
       'How far the in-order samples of a key with a backlog are complete. It is in `clusters` too.',
     ),
     outOfOrder: header('out-of-order', FLAG, '3a42f4e', ['dedup', 'audit']).means(

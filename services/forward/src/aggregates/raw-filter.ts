@@ -134,8 +134,9 @@ export class RawFilter {
 }
 
 export function arrivalOf(
-  { tenant, pair, span }: Pick<DedupedHeaders, 'span' | 'tenant' | 'pair'>,
+  { tenant, pair, span, behindMs, fill }: Pick<DedupedHeaders, 'span' | 'tenant' | 'pair' | 'behindMs' | 'fill'>,
   appendedMs: number,
 ): Arrival {
-  return { tenant, cluster: pair?.cluster, appendedMs, newestMs: span?.maxTimestampMs ?? 0 };
+  const filledMs = fill === undefined ? undefined : span?.minTimestampMs;
+  return { tenant, cluster: pair?.cluster, appendedMs, newestMs: span?.maxTimestampMs ?? 0, behindMs, filledMs };
 }

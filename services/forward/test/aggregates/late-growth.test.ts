@@ -144,6 +144,19 @@ test('a series that ends without a marker during an outage does not hold up its 
   expect(rateOver(1)(site.reduced, ms(445))).toBeCloseTo(100, 0);
 });
 
+test('a machine that is switched off during an outage holds up a live rate for no more than 30 s', async () => {
+  const site = await startSite();
+  for (const to of [TROUBLE_FROM, Infinity, Infinity])
+    site.sender.add((second) => ({ ...hits(100)(second), up: 1 }), { to, ageAt: () => 0 });
+  await site.runTo(TROUBLE_FROM);
+  site.sender.cut.add(0).add(1);
+  await site.runTo(TROUBLE_FROM + 70);
+  site.sender.cut.clear();
+  await site.runTo(site.second + 45);
+  const [raw, reduced] = [site.raw, site.reduced].map((store) => rateOver(1)(store, ms(site.second)));
+  expect(reduced).toBeCloseTo(raw ?? NaN, 0);
+});
+
 test.each([0, 25])(
   'a series that ends without a marker as an outage begins holds up no aggregate, beside a job that is %d s late',
   async (delay) => {

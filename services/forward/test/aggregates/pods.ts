@@ -1,7 +1,7 @@
 // Targets, and a sender that scrapes them and writes what dedup would have in `deduped`.
 import type { OutgoingRecord } from '@tandem/log';
 import { type FloatHistogram, toMessage } from '@tandem/prometheus/histogram';
-import { encodeDedupedHeaders } from '@tandem/records';
+import { encodeDedupedHeaders, headersOf, readHeader } from '@tandem/records';
 import { compress, encode, encodeFamilies, METRIC_TYPE, type SeriesInput } from '@tandem/remote-write';
 
 import type { Labels } from './store.ts';
@@ -38,8 +38,12 @@ export class Sender {
   types: Readonly<Record<string, keyof typeof METRIC_TYPE>> = {};
   /** The queues that cannot send, and keep their samples. */
   readonly cut = new Set<number>();
+  /** Whether the scrapes that are held up are a standby's, with which dedup fills a hole. */
+  isFilling = false;
   readonly #waiting: SeriesInput[][] = Array.from({ length: PARTITIONS }, () => []);
   readonly #startMs: number;
+  /** The first and the last second of the last time in which no queue could send. */
+  #outage = { from: -Infinity, until: -Infinity };
 
   constructor(startMs: number) {
     this.#startMs = startMs;
@@ -58,9 +62,11 @@ export class Sender {
   recordsOf(second: number): OutgoingRecord[] {
     for (const [index, pod] of this.pods.entries())
       this.#waiting[index % PARTITIONS]?.push(...this.#scrape(pod, second));
+    if (this.cut.size === PARTITIONS)
+      this.#outage = { from: this.#outage.until === second - 1 ? this.#outage.from : second, until: second };
     const records = this.#waiting.flatMap((queue, partition) => {
       const isDue = (second + 2 * partition) % 5 === 0 && !this.cut.has(partition) && queue.length > 0;
-      return isDue ? recordOf(partition, queue.splice(0)) : [];
+      return isDue ? this.#withVerdict(recordOf(partition, queue.splice(0)), second) : [];
     });
     const families = Object.entries(this.types).map(([name, type]) => ({
       name,
@@ -71,6 +77,18 @@ export class Sender {
     if (second % METADATA_SECONDS === 30 && families.length > 0)
       records.push(recordOf(1, [], encodeFamilies(families)));
     return records;
+  }
+
+  /** Dedup calls a sender behind with the backlog of each queue that resumes within 30 s of an outage's end. */
+  #withVerdict(record: OutgoingRecord, second: number): OutgoingRecord {
+    if (this.isFilling) return { ...record, headers: { ...record.headers, ...headersOf({ fill: 0 }) } };
+    const { from, until } = this.#outage;
+    const oldestMs = readHeader(record.headers, 'minTimestampMs') ?? Infinity;
+    if (second > until + 30 || oldestMs > this.#startMs + (until - 10) * 1000) return record;
+    return {
+      ...record,
+      headers: { ...record.headers, ...headersOf({ behindMs: this.#startMs + (from - 10) * 1000 }) },
+    };
   }
 
   #scrape(pod: Pod, second: number): SeriesInput[] {
