@@ -1,4 +1,6 @@
 // Decides how long an interval of an aggregate waits for its samples.
+import { BATCH_DEADLINE_MS } from '@tandem/prometheus/series';
+
 import type { MetricKind } from '../entries/index.ts';
 import { LATE_MS } from '../forms/form.ts';
 import type { Cluster } from './cluster.ts';
@@ -25,8 +27,8 @@ interface WaitingAggregate {
   readonly members: readonly Series[];
 }
 
-/** Prometheus sends a sample within five seconds. */
-export const DELIVERY_MS = 6000;
+/** A sample is here within its sender's batch deadline, and a second. */
+export const DELIVERY_MS = BATCH_DEADLINE_MS + 1000;
 /** A fill comes within this time, and a request on a dead connection times out after it. */
 const BACKLOG_MS = 30_000;
 /** The last samples of a cluster that stays silent are sent before a store finds them too old. */

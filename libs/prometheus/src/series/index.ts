@@ -21,10 +21,12 @@ export { failure, type Outcome, success } from '@tandem/go/outcome';
 export { SampleSet } from './sample-set.ts';
 export {
   ActiveTime,
+  BATCH_DEADLINE_MS,
   CLOCKS_APART_MS,
   FAR_AHEAD_MS,
   isFarAhead,
   LONGEST_INTERVAL_MS,
+  QUEUE_RETRY_MS,
   QUEUES_APART_MS,
   SLOWEST_SCRAPE_MS,
 } from './sender-times.ts';

@@ -1,7 +1,12 @@
 // What Tandem assumes of senders. The merge, the clocks, the series limit and the audit all rest on these bounds.
+// docs/contribute/architecture.md says what happens if one is wrong.
 
 /** The slowest supported scrape interval. */
 export const SLOWEST_SCRAPE_MS = 300_000;
+/** Prometheus keeps a request back for this long by default. */
+export const BATCH_DEADLINE_MS = 5000;
+/** Each of Prometheus' queues has tried again after this time. */
+export const QUEUE_RETRY_MS = 6000;
 /** The queues of one sender are at most this far apart. */
 export const QUEUES_APART_MS = 30_000;
 /** A longer distance between two samples is a break in the series, and says nothing about its interval. */

@@ -2,12 +2,10 @@
 import { parseRuns } from '@tandem/remote-write';
 
 import { type ClusterState, type Hosting, hostingOf, type OwnSenders } from './cluster-state.ts';
+import { usualOf, withWindow } from './pauses.ts';
 import { LONGEST_GAP_MS, type ObservedRecord } from './replica-life.ts';
 
 const WINDOW_MS = 15_000;
-const MAX_PAUSES = 20;
-/** With this many pauses, the longest is taken for an outage. */
-const ENOUGH_PAUSES = 8;
 
 /**
  * Returns what is known after a record.
@@ -36,7 +34,7 @@ function heard(own: OwnSenders | null, nowMs: number): OwnSenders {
 export function withPause(own: OwnSenders, nowMs: number, pauseMs: number): readonly number[] {
   const isNewWindow = Math.floor(nowMs / WINDOW_MS) > Math.floor(own.heardAtMs / WINDOW_MS);
   const isCounted = isNewWindow && pauseMs <= 2 * LONGEST_GAP_MS;
-  return isCounted ? [...own.pausesMs, pauseMs].slice(-MAX_PAUSES) : own.pausesMs;
+  return isCounted ? withWindow(own.pausesMs, pauseMs) : own.pausesMs;
 }
 
 function afterGuest(before: ClusterState | undefined, record: ObservedRecord, forgetAfterMs: number): Hosting {
@@ -67,7 +65,7 @@ function hasSentUp({ replicas }: ClusterState): boolean {
 
 /** Returns the usual pause of a cluster's own senders. Guests shorten the steps that its replicas' lives know. */
 export function usualPauseMs({ pausesMs }: OwnSenders): number {
-  return pausesMs.toSorted((a, b) => b - a)[pausesMs.length < ENOUGH_PAUSES ? 0 : 1] ?? 0;
+  return usualOf(pausesMs) ?? Math.max(0, ...pausesMs);
 }
 
 /** Returns the log time of a cluster's last sign of life, Unix ms. Strays move `heardAtMs`, but not this. */

@@ -1,6 +1,7 @@
 import { QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
 
 import type { CatchUp } from './catch-up.ts';
+import { usualOf, withWindow } from './pauses.ts';
 
 /** What a record says about its replica. It all comes from its headers, size and append time. Times are Unix ms. */
 export interface ObservedRecord {
@@ -39,9 +40,6 @@ export interface Beat {
 export const LONGEST_GAP_MS = SLOWEST_SCRAPE_MS + QUEUES_APART_MS;
 /** A replica is slow if its usual gap is at least this share of the failover timeout. */
 const SLOW_SHARE = 0.75;
-/** The number of windows whose longest gap and step are kept, and the number needed to know the usual one. */
-const MAX_WINDOWS = 20;
-const ENOUGH_WINDOWS = 8;
 /** A remote-write sender retries before it continues, and by default has at most 50 requests in flight. */
 const MAX_DIGESTS = 64;
 
@@ -168,12 +166,12 @@ export class ReplicaLife {
 
   /** The longest usual gap between its records, once there are enough windows. */
   get usualGapMs(): number | undefined {
-    return usual(this.gapsMs);
+    return usualOf(this.gapsMs);
   }
 
   /** The widest usual step between its records. Unlike the gap, it grows when samples are missing, not late. */
   get usualStepMs(): number | undefined {
-    return usual(this.stepsMs);
+    return usualOf(this.stepsMs);
   }
 
   /** The usual step. Until that is known, it is the one that is least likely to be a hole, or 0. */
@@ -264,8 +262,8 @@ export class ReplicaLife {
       this.upSamples *= TARGETS_KEPT;
       this.downSamples *= TARGETS_KEPT;
     }
-    if (this.openGapMs > 0) this.gapsMs = [...this.gapsMs, this.openGapMs].slice(-MAX_WINDOWS);
-    if (this.openStepMs > 0) this.stepsMs = [...this.stepsMs, this.openStepMs].slice(-MAX_WINDOWS);
+    if (this.openGapMs > 0) this.gapsMs = withWindow(this.gapsMs, this.openGapMs);
+    if (this.openStepMs > 0) this.stepsMs = withWindow(this.stepsMs, this.openStepMs);
     this.openLagMs = null;
     this.openGapMs = this.openStepMs = 0;
   }
@@ -329,11 +327,6 @@ export class ReplicaLife {
 /** Returns for how long a replica with this usual gap is expected to be quiet. That is 0 unless it is slow. */
 export function quietMs(usualGapMs: number, timeoutMs: number): number {
   return usualGapMs >= SLOW_SHARE * timeoutMs ? usualGapMs : 0;
-}
-
-/** Takes the second widest, to ignore a single outlier. */
-function usual(widest: readonly number[]): number | undefined {
-  return widest.length < ENOUGH_WINDOWS ? undefined : widest.toSorted((a, b) => b - a)[1];
 }
 
 /** Hashes what a retried request shares with the original to 32 bits with FNV-1a. */

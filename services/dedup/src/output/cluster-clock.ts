@@ -1,4 +1,4 @@
-import { QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { QUEUE_RETRY_MS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 import type { SampleSpan } from '@tandem/records';
 
 /** Some in-order samples of one key, as they are emitted. Times are Unix ms. */
@@ -12,8 +12,6 @@ export interface Delivery {
 
 /** A record is late if it is this much older than usual. A slow scrape puts a queue as far out of order. */
 const LATE_MS = 10_000;
-/** Each of Prometheus' queues has tried again after this time. */
-const RETRY_MS = 6000;
 /** What is usual is learned in periods of this length, and a lag that has not changed for as long is usual. */
 const PERIOD_MS = 60_000;
 
@@ -104,7 +102,7 @@ export class ClusterClock {
   /** While the key is behind, the time up to which its in-order samples have been emitted. It never goes back. */
   get behindMs(): number | undefined {
     const backlog = this.#backlog;
-    return backlog === undefined || this.#hasCaughtUp(backlog, RETRY_MS)
+    return backlog === undefined || this.#hasCaughtUp(backlog, QUEUE_RETRY_MS)
       ? undefined
       : backlog.prompt.reachedMs - LATE_MS;
   }
@@ -214,7 +212,7 @@ export class ClusterClock {
     const { lag } = backlog;
     lag.leastMs = Math.min(lag.leastMs, ageMs);
     if (this.#nowMs < lag.sinceMs + PERIOD_MS / 2) return;
-    const isSteady = Math.abs(lag.leastMs - lag.beforeMs) <= RETRY_MS / 2 && ageMs <= lag.leastMs + LATE_MS;
+    const isSteady = Math.abs(lag.leastMs - lag.beforeMs) <= QUEUE_RETRY_MS / 2 && ageMs <= lag.leastMs + LATE_MS;
     if (isSteady && !isHeld) this.#settle(ageMs);
     else backlog.lag = { sinceMs: this.#nowMs, leastMs: Infinity, beforeMs: lag.leastMs };
   }
@@ -244,8 +242,8 @@ function backlogFrom(fromMs: number, nowMs: number): Backlog {
  * in full if the sender scraped nothing for 15 s. Otherwise it is a pause, after which the queues resume one by one.
  */
 function sendingTimeOf(gapMs: number, idleMs: number): number {
-  const isExplained = idleMs > 0 && gapMs <= 2 * idleMs + RETRY_MS;
-  return isExplained ? gapMs : Math.min(gapMs, RETRY_MS / 2);
+  const isExplained = idleMs > 0 && gapMs <= 2 * idleMs + QUEUE_RETRY_MS;
+  return isExplained ? gapMs : Math.min(gapMs, QUEUE_RETRY_MS / 2);
 }
 
 function isNear(oneMs: number, otherMs: number): boolean {

@@ -1,6 +1,6 @@
 // Decides whether a cluster still misses its silent senders (SPEC.md, "The life of a cluster"). If it does, it pages
 // and its alerts are held. If they are gone, neither happens.
-import { isOnlyLabel, QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { BATCH_DEADLINE_MS, isOnlyLabel, QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { clusterIdOf, clusterKey } from '@tandem/records';
 
 import type { AgentState } from '../election/agent-state.ts';
@@ -23,9 +23,6 @@ interface Knowledge {
   readonly activeSettings: PartitionSettings;
   readonly index: SeriesIndex;
 }
-
-/** Prometheus keeps a request back for this long by default. */
-const BATCH_DEADLINE_MS = 5000;
 
 export class ClusterLife {
   readonly #known: Knowledge;

@@ -87,7 +87,7 @@ export class LaneClocks implements Clocks {
       isComplete: (this.#of(lane, groups) ?? Infinity) >= dueMs,
       owesOutage: sender.owesOutage && sender.completeMs(horizonMs) < resumedMs,
       hasBacklog: sender.hasBacklog || sender.delayMs > USUAL_DELAY_MS,
-      isSilent: sender.isSilent(horizonMs - USUAL_DELAY_MS),
+      isSilent: sender.isOverdue(horizonMs - USUAL_DELAY_MS),
       isHeld: Math.min(sender.heldFromMs, sender.heldMarkerMs) <= dueMs,
       hasSeriesDue: this.#present.waiting.isEarly && sender.nextMsOf(groups) <= dueMs,
     });
@@ -102,7 +102,7 @@ export class LaneClocks implements Clocks {
       .map((sender) => ({ sender, ms: this.#of(lane, groups, [sender]) ?? Infinity }))
       .filter(({ ms }) => ms < dueMs)
       .sort((a, b) => a.ms - b.ms || lacksSeries(b.sender) - lacksSeries(a.sender));
-    const sending = own.filter((sender) => !sender.isSilent(this.#present.senders.horizonMs - USUAL_DELAY_MS));
+    const sending = own.filter((sender) => !sender.isOverdue(this.#present.senders.horizonMs - USUAL_DELAY_MS));
     return slowest?.sender ?? sending.sort((a, b) => a.watermarkMs - b.watermarkMs)[0];
   }
 

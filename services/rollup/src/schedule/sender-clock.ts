@@ -232,8 +232,11 @@ export class SenderClock {
     return this.newestMs + this.#timing.longestStepMs + MARGIN_MS < timeMs;
   }
 
-  /** Checks whether its next request was due before a time, Unix ms, and has not arrived. */
-  isSilent(timeMs: number): boolean {
+  /**
+   * Checks whether its next request was due before a time, Unix ms, and has not arrived. That holds its alerts at once.
+   * Dedup calls it silent only after two have failed to come, when short windows would already be empty.
+   */
+  isOverdue(timeMs: number): boolean {
     return this.heardAtMs + this.#timing.longestStepMs + MARGIN_MS < timeMs;
   }
 
@@ -265,9 +268,9 @@ export class SenderClock {
       // rollup holds the cluster's alerts until it has passed 12:09, and is less than five minutes behind.
       const isOld = flow.completeMs < Math.max(flow.sinceMs - REFILL_MS, timeMs - LOOKBACK_MS);
       const ms = isOld ? this.#lastSeenMs(stopMs) : Math.max(this.#heard.liveMs, flow.completeMs);
-      return { ms: Math.min(timeMs, ms), isMissing: isOld || this.isSilent(timeMs) };
+      return { ms: Math.min(timeMs, ms), isMissing: isOld || this.isOverdue(timeMs) };
     }
-    return this.isBehind(timeMs) ? { ms: this.newestMs, isMissing: this.isSilent(timeMs) } : undefined;
+    return this.isBehind(timeMs) ? { ms: this.newestMs, isMissing: this.isOverdue(timeMs) } : undefined;
   }
 
   /** Returns the earliest time at which evaluations from `nextMs` on may see it, and forgets earlier gaps. */

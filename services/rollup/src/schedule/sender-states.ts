@@ -1,5 +1,7 @@
 // The states of a sender, and what a record makes of them. Times are Unix ms.
 
+import { QUEUE_RETRY_MS } from '@tandem/prometheus/series';
+
 import { type Delivery, type SampleDelivery, USUAL_DELAY_MS } from './delivery.ts';
 
 /** What dedup's clock says about a sender. */
@@ -42,7 +44,7 @@ export interface Heard {
   readonly beforeLast: SampleDelivery | undefined;
 }
 
-/** The state before a sender's first sample. With it, `isBehind` and `isSilent` are true for any evaluation. */
+/** The state before a sender's first sample. With it, `isBehind` and `isOverdue` are true for any evaluation. */
 export const NEVER_HEARD: Heard = {
   atMs: -Infinity,
   newestMs: -Infinity,
@@ -64,15 +66,12 @@ export function heardAfter(heard: Heard, delivery: SampleDelivery): Heard {
   };
 }
 
-/** Each of Prometheus' queues has tried again after this time. */
-const RETRY_MS = 6000;
-
 /**
  * Checks whether a sender has finished its backlog. It has if its newest sample arrived with no more than the usual
  * delay, and it has then sent nothing for so long that each of its queues would have retried.
  */
 export function hasCaughtUp(flow: Flow, { atMs, newestMs }: Heard, quietMs: number): boolean {
-  return flow.state === 'behind' && atMs - newestMs <= USUAL_DELAY_MS && quietMs >= RETRY_MS;
+  return flow.state === 'behind' && atMs - newestMs <= USUAL_DELAY_MS && quietMs >= QUEUE_RETRY_MS;
 }
 
 /**
