@@ -61,11 +61,7 @@ export class ApiV2 {
     if (refused !== undefined) return refused;
     const body = await readBody(http);
     if (body.kind === 'refused') return body.response;
-    return adaptForGeneratedClient(
-      http,
-      template,
-      await operation({ query: http.query, id, body, tenant: http.tenant, signal: http.signal }, this.#context),
-    );
+    return operation({ query: http.query, id, body, tenant: http.tenant, signal: http.signal }, this.#context);
   }
 }
 
@@ -108,23 +104,4 @@ const MAX_JSON_VALUES = 1_000_000;
 function checkBodySize(bytes: Buffer): HttpResponse | undefined {
   if (bytes.length <= MAX_JSON_VALUES || countValues(bytes) <= MAX_JSON_VALUES) return undefined;
   return messageResponse(400, `the body has more than ${MAX_JSON_VALUES} JSON values; send it in several requests`);
-}
-
-/**
- * An error status that the OpenAPI spec declares for each operation. Generated clients such as `amtool` show the
- * message of a declared error, but only the status code of any other.
- */
-const DECLARED_ERRORS: ReadonlyMap<string, number> = new Map([
-  ['POST /silences', 400],
-  ['DELETE /silence/{silenceID}', 500],
-]);
-
-/** Replaces 503, which the OpenAPI spec lacks, with a declared status if the client is a generated one. */
-function adaptForGeneratedClient(http: HttpRequest, template: string, answer: HttpResponse): HttpResponse {
-  if (answer.status !== 503 || !isGenerated(http)) return answer;
-  return { ...answer, status: DECLARED_ERRORS.get(`${http.method} ${template}`) ?? answer.status };
-}
-
-function isGenerated({ headers }: HttpRequest): boolean {
-  return headers['user-agent']?.startsWith('Go-http-client/') === true && headers.accept === 'application/json';
 }

@@ -192,6 +192,8 @@ describe('silences', () => {
     expect(set).toMatchObject({ status: 503, body: '"the log is unavailable"\n' });
     expect((await api.send('DELETE', `/silence/${id}`)).status).toBe(503);
     expect(await api.read(`/silence/${id}`)).toMatchObject({ status: { state: 'active' } });
+    const headers = { 'user-agent': 'Go-http-client/1.1', accept: 'application/json' };
+    expect((await api.send('DELETE', `/silence/${id}`, { headers })).status).toBe(503);
   });
 
   test('with several matcher sets cause a 500 that names them', async () => {
