@@ -1,4 +1,4 @@
-import type { Matcher } from '@tandem/prometheus/series';
+import { type Matcher, MatcherSet } from '@tandem/prometheus/series';
 
 import type { LabelSet } from '../labels/label-set.ts';
 import { type Silence, silenceMatches } from './silence.ts';
@@ -71,11 +71,11 @@ const MAX_CACHE_SIZE = 2_000_000;
 
 /**
  * Indexes the `=` and `=~` matchers that silences have on one label. A regular expression runs only on values that
- * contain one of its literals, and only once per value.
+ * contain one of its literals, only once per value, and together with the others that have that literal or none.
  */
 class LabelConditions {
   readonly #conditions = new Map<string, Condition>();
-  readonly #byText = new Map<string, Set<Condition>>();
+  readonly #byText = new Map<string, MatcherSet<Condition>>();
   readonly #textLengths = new Set<number>();
   readonly #cache = new Map<string, readonly Condition[]>();
   #cacheSize = 0;
@@ -100,7 +100,8 @@ class LabelConditions {
     this.#conditions.delete(conditionKey(matcher));
     for (const text of condition.texts) {
       const indexed = this.#byText.get(text);
-      if (indexed?.delete(condition) === true && indexed.size === 0) this.#byText.delete(text);
+      indexed?.delete(condition);
+      if (indexed?.size === 0) this.#byText.delete(text);
     }
   }
 
@@ -116,7 +117,9 @@ class LabelConditions {
     const condition = { matcher, texts, silences: new Set<Silence>() };
     this.#conditions.set(conditionKey(matcher), condition);
     for (const text of texts) {
-      this.#byText.set(text, (this.#byText.get(text) ?? new Set<Condition>()).add(condition));
+      const indexed = this.#byText.get(text) ?? new MatcherSet<Condition>();
+      indexed.add(condition);
+      this.#byText.set(text, indexed);
       this.#textLengths.add(text.length);
     }
     if (texts.length > 0) this.#clearCache();
@@ -124,12 +127,11 @@ class LabelConditions {
   }
 
   #search(value: string): readonly Condition[] {
-    const hits = new Set<ReadonlySet<Condition> | undefined>();
+    const hits = new Set<MatcherSet<Condition> | undefined>();
     for (const length of this.#textLengths) {
       for (let at = 0; at + length <= value.length; at++) hits.add(this.#byText.get(value.slice(at, at + length)));
     }
-    const candidates = new Set([...hits].flatMap((indexed) => [...(indexed ?? [])]));
-    const matched = [...candidates].filter(({ matcher }) => matcher.matches(value));
+    const matched = [...new Set([...hits].flatMap((indexed) => [...(indexed?.matching(value) ?? [])]))];
     if (this.#cacheSize > MAX_CACHE_SIZE) this.#clearCache();
     this.#cacheSize += value.length + matched.length;
     this.#cache.set(value, matched);

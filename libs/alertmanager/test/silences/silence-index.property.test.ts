@@ -55,8 +55,8 @@ test('the index agrees with a full scan as silences are added and removed', () =
 
 test.each([
   ['on values that contain its literal', '', 20],
-  ['once on each value if it has no literal', '(?i)', 20 * 50],
-])('a regular expression is tried %s', (_, flags, expected) => {
+  ['on no value if it has no literal, and many others have none', '(?i)', 0],
+])('a regular expression is tried by itself %s', (_, flags, expected) => {
   const table = new SilenceTable();
   let tries = 0;
   for (let id = 0; id < 50; id++) {

@@ -17,6 +17,7 @@ export {
   type MatchType,
   patternSizeProblem,
 } from './matcher.ts';
+export { MatcherSet } from './matcher-set.ts';
 export { failure, type Outcome, success } from '@tandem/go/outcome';
 export { SampleSet } from './sample-set.ts';
 export {

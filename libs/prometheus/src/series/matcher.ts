@@ -82,11 +82,16 @@ const TOKEN =
 export function patternSizeProblem(patterns: Iterable<string>): string | undefined {
   let size = 0;
   for (const pattern of patterns) {
-    size += BASE_SIZE + (pattern.length > MAX_SIZE ? pattern.length : expandedLength(pattern) + foldingSize(pattern));
+    size += patternSize(pattern);
     if (size > MAX_SIZE)
       return `regular expressions are too large: over ${MAX_SIZE} characters with repetitions written out`;
   }
   return undefined;
+}
+
+/** Estimates the cost of compiling a pattern, in characters. */
+export function patternSize(pattern: string): number {
+  return BASE_SIZE + (pattern.length > MAX_SIZE ? pattern.length : expandedLength(pattern) + foldingSize(pattern));
 }
 
 /** Estimates the length with `x{3}` written as `xxx`. */
