@@ -1,2 +1,2 @@
-export { readNflogSnapshot, readSilencesSnapshot, type SnapshotOutcome } from './read-snapshot.ts';
+export { readNflogSnapshot, readSilencesSnapshot, type SnapshotOutcome, splitSnapshot } from './read-snapshot.ts';
 export { entrySnapshotRecord, silenceSnapshotRecord } from './write-snapshot.ts';

@@ -103,6 +103,22 @@ function readSnapshot<T>(bytes: Uint8Array, read: (message: Message) => T): Snap
   }
 }
 
+/** Returns the records of a snapshot with their length prefixes, or none if their boundaries cannot be trusted. */
+export function splitSnapshot(bytes: Uint8Array): readonly Uint8Array[] {
+  const records: Uint8Array[] = [];
+  try {
+    for (let at = 0; at < bytes.length;) {
+      const { to } = boundsAt(bytes, at);
+      records.push(bytes.subarray(at, to));
+      at = to;
+    }
+    return records;
+  } catch (error) {
+    if (error instanceof SnapshotError) return [];
+    throw error;
+  }
+}
+
 /** The longest valid length prefix. */
 const MAX_LENGTH_BYTES = 5;
 

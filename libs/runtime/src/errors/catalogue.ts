@@ -38,7 +38,8 @@ export const ERROR_CATALOGUE = {
       'Fix the problem at the reported line and column. "tandem check alerts" runs the same check without starting.',
   }),
   TANDEM_ALERTS_FOLDER_IN_USE: entry('config', false, {
-    meaning: 'Two instances without clustering have the same --storage.path, and would share their alerts.',
+    meaning:
+      'An instance without clustering has the --storage.path of another instance, and they would share their alerts.',
     remedy: 'Give each its own folder. If they are meant to be one cluster, remove the empty --cluster.listen-address.',
   }),
   TANDEM_ALERTS_SNAPSHOT: entry('config', false, {

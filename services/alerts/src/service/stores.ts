@@ -118,9 +118,12 @@ export function createStores(
     newId,
     onTableChanged: () => savers.silences.changed(),
     saved: () => (localCopy?.isReadAtStart ? savers.silences.saved() : Promise.resolve()),
-    onLacking: (count) => {
+    onLacking: (ids) => {
       const remedy = 'if --storage.path is that of another installation, expire them';
-      logger.warn({ silences: count, remedy }, 'the log lacks silences that this instance has kept, adding them');
+      logger.warn(
+        { silences: ids.length, ids: ids.join(' '), remedy },
+        'the log lacks silences that this instance has kept, adding them',
+      );
     },
     onChanged: (change, silence) => {
       if (silences.unshared.has(silence.id)) {

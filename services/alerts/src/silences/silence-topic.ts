@@ -41,8 +41,8 @@ interface SilenceTopicOptions extends TopicOptions {
   readonly onTableChanged: () => void;
   /** Waits until the table is on this instance's disk, as far as that is possible. */
   readonly saved: () => Promise<unknown>;
-  /** Called when the log turns out to lack silences that it should have had. */
-  readonly onLacking: (count: number) => void;
+  /** Called with the silences that the log turns out to lack, although it should have had them. */
+  readonly onLacking: (ids: readonly string[]) => void;
   /** Called once a requested change has been made. */
   readonly onChanged: (change: SilenceAction, silence: Silence) => void;
 }
@@ -105,7 +105,7 @@ export class SilenceTopic {
       if ((await Promise.all(batch.map((id) => this.topic.readToEnd(id)))).includes(false)) return false;
       const lacking = batch.filter((id) => this.#unshared.has(id)).flatMap((id) => this.table.get(id) ?? []);
       const lost = lacking.filter(({ id }) => this.#expected.delete(id));
-      if (lost.length > 0) this.#options.onLacking(lost.length);
+      if (lost.length > 0) this.#options.onLacking(lost.map(({ id }) => id));
       if (!(await this.#append(lacking))) return false;
     }
     return true;

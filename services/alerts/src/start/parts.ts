@@ -79,9 +79,7 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
   const instance = thisInstance(peer, listen[0], { isTls, routePrefix: web.routePrefix, version });
   const options = { ...host, ...given, instance, topicPrefix: config.stream.kafka.topic_prefix };
   const folder = { directory: given.storagePath, cluster: settings.cluster };
-  const claims = settings.clusterDisabled
-    ? [onStop('folder', await claimFolder({ ...folder, clock: WALL_CLOCK }))]
-    : [];
+  const release = await claimFolder({ ...folder, isClustered: !settings.clusterDisabled, clock: WALL_CLOCK });
   const importInto = await prepareSnapshotImport({
     directory,
     cluster: settings.cluster,
@@ -94,7 +92,7 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
     instance: instance.name,
     retentionMs: settings.retentionMs,
     isReadAtStart: config.stream.driver !== 'embedded',
-    nowMs: Date.now(),
+    now: Date.now,
     logger: logger.child({ component: 'alerts' }),
   });
   const notifications = new NotificationMetrics(metrics, options.receiverNameInMetrics);
@@ -109,7 +107,11 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
   const { routePrefix, cors } = web;
   const { matcherMode } = settings;
   return {
-    dependencies: [...claims, ...decisions.components, onStop('receivers', () => configuration.close())],
+    dependencies: [
+      onStop('folder', release),
+      ...decisions.components,
+      onStop('receivers', () => configuration.close()),
+    ],
     service,
     routes: [
       ...notificationRoutes({ decisions: decisions.topic, routePrefix, cors, matcherMode }),

@@ -12,8 +12,8 @@ let folder: TempDir;
 beforeEach(() => void (folder = memoryDir('claim')));
 afterEach(() => folder.remove());
 
-const claim = (cluster = ''): ReturnType<typeof claimFolder> =>
-  claimFolder({ directory: folder.path, cluster, clock: WALL_CLOCK });
+const claim = (cluster = '', isClustered = false): ReturnType<typeof claimFolder> =>
+  claimFolder({ directory: folder.path, cluster, isClustered, clock: WALL_CLOCK });
 
 it('a folder is refused to a second instance of the same label until the first has stopped', async () => {
   const release = await claim();
@@ -29,4 +29,18 @@ it('the claim of a process that has died is taken over', async () => {
   const release = await claim();
   await expect(claim()).rejects.toMatchObject({ code: 'TANDEM_ALERTS_FOLDER_IN_USE' });
   await release();
+});
+
+it.each([true, false])('an instance with clustering (%s) keeps one of the other kind out', async (isClustered) => {
+  const release = await claim('', isClustered);
+  await expect(claim('', !isClustered)).rejects.toMatchObject({ code: 'TANDEM_ALERTS_FOLDER_IN_USE' });
+  await release();
+  const releaseNext = await claim('', !isClustered);
+  await releaseNext();
+});
+
+it('instances with clustering share a folder', async () => {
+  const releases = [await claim('', true), await claim('', true)];
+  await expect(claim()).rejects.toMatchObject({ code: 'TANDEM_ALERTS_FOLDER_IN_USE' });
+  await Promise.all(releases.map((release) => release()));
 });
