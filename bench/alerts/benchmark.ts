@@ -121,7 +121,7 @@ saves the rest every 15 minutes and on shutdown.`,
   ];
 }
 
-function stormFigures(storms: readonly StormRun[]): readonly string[] {
+export function stormFigures(storms: readonly StormRun[]): readonly string[] {
   const rows = storms.map(({ subject, seconds, peakMemoryBytes, slowestWriteMs }) => [
     subject,
     seconds.toFixed(1),

@@ -3,7 +3,7 @@ import { MIB } from '@tandem/system-tests/harness/measure/process-usage';
 import { cell, mebibytes, table } from '@tandem/system-tests/harness/report/markdown';
 import { machineText } from '@tandem/testing';
 
-import type { AlertsResult } from '../alerts/benchmark.ts';
+import { type AlertsResult, stormFigures } from '../alerts/benchmark.ts';
 import { type PacedResult, renderPaced, sentTable } from '../paced/report.ts';
 import { brokerCost, ownCost, type PathResult, threadsTable } from '../path/report.ts';
 import type { StartResult } from '../start/benchmark.ts';
@@ -72,7 +72,7 @@ per million received samples, and includes the broker. vmagent sends zstd by def
   ];
 }
 
-export function alertsSection({ runs, settings, subjects }: AlertsResult): readonly string[] {
+export function alertsSection({ runs, settings, subjects, storms }: AlertsResult): readonly string[] {
   const { shape, silences } = settings;
   const version = subjects.find(({ id }) => id === 'alertmanager')?.version;
   const rows = runs.map(({ subject, cpuSecondsPerMinute, peakMemoryBytes, post, delayMs }) => [
@@ -88,5 +88,6 @@ export function alertsSection({ runs, settings, subjects }: AlertsResult): reado
 them before it responds, and Alertmanager ${version} keeps them in memory. The times are 99th percentiles, and the delay
 to the webhook excludes \`group_wait\`.`,
     table(['', 'CPU s/minute', 'peak MiB', 'POST ms', 'delay ms'], rows),
+    ...(storms === undefined ? [] : stormFigures(storms)),
   ];
 }
