@@ -25,6 +25,8 @@ export interface FlushedAlert extends Alert {
   readonly resolved: boolean;
   /** Whether the alert, or the one that inhibited it, has expired while Tandem may have missed its next post. */
   readonly isInDoubt?: boolean;
+  /** When it was posted anew after an expiry that no receiver was told of, in Unix ms. */
+  readonly beganAgainAtMs?: number;
 }
 
 interface OpenGroup extends Group {

@@ -61,6 +61,13 @@ export class MemberTable {
     return [...this.#byName].filter(([, { seenAtMs }]) => !this.#isLive(seenAtMs, logTimeMs)).map(([name]) => name);
   }
 
+  /** Returns the names of the members whose last heartbeat is as far from a time as the retention. */
+  pastRetention(logTimeMs: number, retentionMs: number): readonly string[] {
+    return [...this.#byName]
+      .filter(([, { seenAtMs }]) => Math.abs(logTimeMs - seenAtMs) >= retentionMs)
+      .map(([name]) => name);
+  }
+
   /** Returns the members seen within the timeout, sorted by name. */
   live(logTimeMs: number): readonly Member[] {
     return [...this.#byName.values()]

@@ -43,7 +43,7 @@ export interface DispatchContext extends Omit<
   readonly writer: Pick<AlertsWriter, 'flush'>;
   readonly silences: SilenceTable;
   readonly observer: AlertsObserver;
-  readonly hearing: Pick<Hearing, 'mayHaveMissed' | 'needsReading' | 'isOutOfTouch'>;
+  readonly hearing: Pick<Hearing, 'mayHaveMissed' | 'needsReading' | 'needsHeartbeat' | 'awaitsPeer' | 'isOutOfTouch'>;
   /** Reads the alerts to their end if the log answers in time, and tells `hearing`. */
   readonly catchUp: () => Promise<void>;
   /** Returns the number of instances that get to send before this one, given whether its last attempt has failed. */
@@ -86,6 +86,9 @@ interface GroupTimer {
   readonly failing: Map<Integration, FailingNotification>;
   done: Promise<void>;
 }
+
+/** A flush that waits for a peer's heartbeat looks for it this often. */
+const HEARTBEAT_POLL_MS = 100;
 
 /**
  * Groups the alerts under one configuration, runs a timer for each group, and flushes the group at every tick.
@@ -274,7 +277,9 @@ export class Dispatcher {
     const { groups, inhibitor, times } = this.#routing;
     const { clock, observer, peerTimeoutMs, state, writer } = this.#context;
     const stopping = this.#stopping.signal;
-    if (this.#needsReading(group)) await this.#context.catchUp();
+    const dueMs = clock.now();
+    while (this.#someExpiry(group, dueMs, 'needsHeartbeat') && (await sleep(HEARTBEAT_POLL_MS, stopping, clock)));
+    if (this.#someExpiry(group, clock.now(), 'needsReading')) await this.#context.catchUp();
     const silences = new FlushSilences(this.#context.silences, group, stopping);
     if (silences.areMany) await silences.match();
     if (stopping.aborted) return;
@@ -337,11 +342,11 @@ export class Dispatcher {
     }
   }
 
-  #needsReading({ alerts }: Group): boolean {
-    const { clock, hearing, state } = this.#context;
-    const nowMs = clock.now();
+  /** Asks `hearing` about each alert of a group that had ended by a time. */
+  #someExpiry({ alerts }: Group, byMs: number, question: 'needsHeartbeat' | 'needsReading'): boolean {
+    const { hearing, state } = this.#context;
     for (const [fingerprint, alert] of alerts) {
-      if (isResolved(alert, nowMs) && hearing.needsReading(alert, state.senderOf(fingerprint))) return true;
+      if (isResolved(alert, byMs) && hearing[question](alert, state.senders.of(fingerprint))) return true;
     }
     return false;
   }
@@ -350,9 +355,13 @@ export class Dispatcher {
   #alertsOf({ id }: Group, doubted: Set<string>): readonly FlushedAlert[] {
     const { clock, hearing, state } = this.#context;
     return this.#routing.groups.alertsAt(id, clock.now()).map((alert) => {
-      const isInDoubt = alert.resolved && hearing.mayHaveMissed(alert, state.senderOf(alert.fingerprint));
+      const sender = state.senders.of(alert.fingerprint);
+      const isInDoubt = alert.resolved && hearing.mayHaveMissed(alert, sender);
       if (isInDoubt) doubted.add(alert.fingerprint);
-      return isInDoubt || this.#mayStillBeInhibited(alert) ? { ...alert, resolved: false, isInDoubt: true } : alert;
+      state.senders.flushed(alert.fingerprint, isInDoubt && hearing.awaitsPeer(alert, sender));
+      if (isInDoubt || this.#mayStillBeInhibited(alert)) return { ...alert, resolved: false, isInDoubt: true };
+      const { beganAgainAtMs } = sender;
+      return beganAgainAtMs === undefined ? alert : { ...alert, beganAgainAtMs };
     });
   }
 
@@ -366,7 +375,7 @@ export class Dispatcher {
   #isOutOfTouch(fingerprint: string): boolean {
     const { hearing, state } = this.#context;
     const alert = state.alerts.get(fingerprint);
-    return alert !== undefined && hearing.isOutOfTouch(alert, state.senderOf(fingerprint));
+    return alert !== undefined && hearing.isOutOfTouch(alert, state.senders.of(fingerprint));
   }
 
   #slotsOf(integration: Integration): SendSlots {

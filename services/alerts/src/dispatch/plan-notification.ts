@@ -67,9 +67,11 @@ function trustedEntry(
   // A receiver that saw an alert fire must see it resolve, even if failed flushes let the entry expire.
   if (entry === undefined || alerts.every(({ resolved }) => resolved)) return entry;
   if (entry.expiresAtMs <= nowMs) return undefined;
-  if (!failOpen) return entry;
-  // A peer may have reported the end of an alert that has begun again since this entry.
-  const begun = hashAlerts(alerts.filter(({ startsAtMs }) => startsAtMs > entry.timestampMs && startsAtMs < nowMs));
+  // Without the log, a peer may have reported the end of an alert that has begun again since this entry.
+  const hasBegunAgain = ({ beganAgainAtMs = 0, startsAtMs }: FlushedAlert): boolean =>
+    [beganAgainAtMs, failOpen ? startsAtMs : 0].some((atMs) => atMs > entry.timestampMs && atMs < nowMs);
+  const begun = hashAlerts(alerts.filter(hasBegunAgain));
+  if (begun.firing.size === 0) return entry;
   return { ...entry, firing: new Set([...entry.firing].filter((hash) => !begun.firing.has(hash))) };
 }
 

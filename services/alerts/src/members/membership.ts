@@ -103,7 +103,7 @@ export class Membership {
   /** Deletes instances that vanished long ago without leaving. */
   async collect(): Promise<void> {
     const seenMs = this.#table.lastSeenMs() ?? 0;
-    const expired = this.#table.gone(seenMs - RETENTION_MS);
+    const expired = this.#table.pastRetention(seenMs, RETENTION_MS);
     const { topic } = this;
     if (expired.length > 0)
       await topic.withTimeout(() => topic.append(expired.map((name) => topic.keys.tombstone(name))));
@@ -114,6 +114,7 @@ export class Membership {
     const decoded = record.value === null ? undefined : memberRecord.decode(record);
     if (decoded === undefined) {
       this.#table.left(name, record.timestampMs);
+      hearing.peerLeft(name);
       this.#sawOthersAt(record.timestampMs);
     } else if (decoded.ok) {
       const { startedAtMs: _startedAtMs, sentAtMs, ...member } = decoded.value;
@@ -122,7 +123,10 @@ export class Membership {
         clock.observe(sentAtMs, record.timestampMs);
         this.#table.followClock(record.timestampMs);
         hearing.heardItself();
-      } else this.#sawOthersAt(record.timestampMs);
+      } else {
+        this.#sawOthersAt(record.timestampMs);
+        hearing.heardPeer(name, record.timestampMs);
+      }
     } else onError(new Error(decoded.problem));
     if (this.#refresh()) onChange();
   }

@@ -13,8 +13,8 @@ import {
   type SilenceTable,
 } from '@tandem/alertmanager';
 
-import type { AlertSender } from '../members/hearing.ts';
 import type { DecodedAlertRecord } from './alert-codec.ts';
+import { AlertSenders } from './alert-senders.ts';
 import { AlertnameLimit } from './alertname-limit.ts';
 import { Outbox } from './outbox.ts';
 
@@ -49,6 +49,7 @@ export class AlertsState {
   readonly alerts = new AlertTable();
   readonly openings = new GroupOpenings();
   readonly outbox = new Outbox();
+  readonly senders = new AlertSenders();
   readonly limit: AlertnameLimit;
   /** Learns of each alert that has left the table. */
   onForgotten: ((fingerprint: string) => void) | undefined;
@@ -67,10 +68,6 @@ export class AlertsState {
    */
   readonly #incompleteAlerts = new Map<string, number>();
   readonly #incompleteGroups = new Map<string, number>();
-  /** The fingerprints of the alerts whose latest post only a peer took. */
-  readonly #fromPeers = new Set<string>();
-  /** The longest lifetime in each alert's episode, by fingerprint. A post that was delayed has less of it left. */
-  readonly #lifetimesMs = new Map<string, number>();
   #grouping: Grouping | undefined;
 
   constructor(instance: string, silences: SilenceTable, perAlertnameLimit: number) {
@@ -94,15 +91,11 @@ export class AlertsState {
     for (const { id } of before?.values() ?? []) if (grouping.groups.get(id) === undefined) this.groupEnded(id);
   }
 
-  senderOf(fingerprint: string): AlertSender {
-    return { isViaPeer: this.#fromPeers.has(fingerprint), lifetimeMs: this.#lifetimesMs.get(fingerprint) ?? 0 };
-  }
-
   /** Accepts an alert that was posted to this instance. */
   receive(fingerprint: string, alert: Alert, nowMs: number): readonly TimerChange[] {
     const before = this.alerts.get(fingerprint);
     this.limit.add(fingerprint, alert);
-    this.#fromPeers.delete(fingerprint);
+    this.senders.postedHere(fingerprint, alert);
     const merged = this.alerts.received(fingerprint, alert, nowMs);
     if (merged === undefined) return [];
     this.outbox.received(fingerprint);
@@ -201,7 +194,12 @@ export class AlertsState {
       this.#incompleteAlerts.set(fingerprint, appendedAtMs);
     else this.#incompleteAlerts.delete(fingerprint);
     this.limit.add(fingerprint, record);
-    if (receivedBy !== this.#instance && alert.endsAtMs !== before?.endsAtMs) this.#fromPeers.add(fingerprint);
+    // The same post, which a sender gives to every instance, is no news where it was taken too.
+    const isLater = alert.updatedAtMs !== before?.updatedAtMs && this.senders.of(fingerprint).isViaPeer;
+    if (isLater || alert.endsAtMs !== before?.endsAtMs) {
+      if (receivedBy === this.#instance) this.senders.postedHere(fingerprint, record);
+      else this.senders.postedToPeer(fingerprint, record, receivedBy);
+    }
     return this.#put(fingerprint, before, alert, appendedAtMs);
   }
 
@@ -214,8 +212,7 @@ export class AlertsState {
       this.#silences.forgetAlert(fingerprint);
       this.limit.delete(fingerprint, alert);
       this.onForgotten?.(fingerprint);
-      this.#fromPeers.delete(fingerprint);
-      this.#lifetimesMs.delete(fingerprint);
+      this.senders.forget(fingerprint);
       this.#incompleteAlerts.delete(fingerprint);
     } else {
       this.#incompleteAlerts.set(fingerprint, appendedAtMs);
@@ -261,8 +258,7 @@ export class AlertsState {
 
   #put(fingerprint: string, before: Alert | undefined, alert: Alert, atMs: number): readonly TimerChange[] {
     const isSameEpisode = before !== undefined && alert.startsAtMs <= before.endsAtMs;
-    const longestMs = isSameEpisode ? (this.#lifetimesMs.get(fingerprint) ?? 0) : 0;
-    this.#lifetimesMs.set(fingerprint, Math.max(longestMs, alert.endsAtMs - alert.updatedAtMs));
+    this.senders.merged(fingerprint, alert, isSameEpisode);
     const grouping = this.#grouping;
     if (grouping === undefined) return [];
     grouping.inhibitor.put(fingerprint, alert);

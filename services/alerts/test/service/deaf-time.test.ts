@@ -82,7 +82,7 @@ describe('after a downtime that outlasts an alert', () => {
 });
 
 describe('an alert that is posted to one of two instances', () => {
-  it.each(['ab', 'b'])('is not resolved while %s cannot reach the log, nor afterwards', async (names) => {
+  it.each(['ab', 'a', 'b'])('is not resolved while %s cannot reach the log, nor afterwards', async (names) => {
     const { world, sender, cutOff } = await paged(['a', 'b']);
     for (const name of names) cutOff.add(name);
     await world.run(LONG_MS);
@@ -105,15 +105,67 @@ describe('an alert that is posted to one of two instances', () => {
     expect(story(world)).toEqual(['X fires']);
   });
 
-  it.each(['dies', 'stops'])('expires on time if that instance %s, and pages when it is posted again', async (way) => {
+  it('expires on time if that instance stops, and pages when it is posted again', async () => {
     const { world, all, sender } = await paged(['a', 'b']);
-    if (way === 'dies') all[0]?.kill();
-    else void all[0]?.service.stop();
+    void all[0]?.service.stop();
     sender.to = [];
     await world.run(LIFETIME_MS + 6000);
     Sender.start(world, all.slice(1));
     await world.run(3000);
     expect(story(world)).toEqual(['X fires', 'X ends', 'X fires']);
+  });
+
+  it('pages once more if that instance dies, and it begins again after its time is up', async () => {
+    const { world, all, sender } = await paged(['a', 'b', 'c']);
+    all[0]?.kill();
+    sender.to = [];
+    await world.run(LIFETIME_MS + 6000);
+    const second = Sender.start(world, all.slice(1));
+    await world.run(3000);
+    expect(story(world)).toEqual(['X fires', 'X fires']);
+    await world.run(LONG_MS);
+    second.to = [];
+    await world.run(LONG_MS);
+    expect(story(world)).toEqual(['X fires', 'X fires', 'X ends']);
+  });
+
+  it('goes on without a page if that instance dies, and its sender finds the other late', async () => {
+    const { world, all, sender } = await paged(['a', 'b']);
+    all[0]?.kill();
+    sender.to = [];
+    await world.run(LONG_MS);
+    sender.to = all.slice(1);
+    await world.run(LONG_MS);
+    expect(story(world)).toEqual(['X fires']);
+  });
+
+  it('is resolved an hour after that instance has died', async () => {
+    const { world, all, sender } = await paged(['a', 'b'], routesWith('1m'));
+    all[0]?.kill();
+    sender.to = [];
+    await world.run(3_590_000);
+    expect(story(world)).toEqual(['X fires']);
+    await world.run(70_000);
+    expect(story(world)).toEqual(['X fires', 'X ends']);
+  });
+
+  it('is not resolved before its sender has had its usual time after that instance’s downtime', async () => {
+    const { world, sender, restartAfterDowntime } = await paged(['a', 'b']);
+    const a = await restartAfterDowntime();
+    await world.run(LIFETIME_MS - 6000);
+    sender.to = [a];
+    await world.run(LONG_MS);
+    expect(story(world)).toEqual(['X fires']);
+  });
+
+  it('is not resolved if that instance loses the log just before a last-minute post', async () => {
+    const { world, all, sender, cutOff } = await paged(['a', 'b'], routesWith('1s'));
+    sender.to = [];
+    await world.run(LIFETIME_MS - 5000);
+    cutOff.add('a');
+    sender.to = all.slice(0, 1);
+    await world.run(LONG_MS);
+    expect(story(world)).toEqual(['X fires']);
   });
 
   it('is not resolved by an end that waited for the log while it began again on the other', async () => {
@@ -191,6 +243,18 @@ it('an alert that is posted to both instances expires on time although one has d
   await world.run(5000);
   all[0]?.kill();
   sender.to = [];
+  await world.run(LIFETIME_MS + 6000);
+  expect(story(world)).toEqual(['X fires', 'X ends']);
+});
+
+it('an alert that a script posts to both instances in turn expires on time although the last has died', async () => {
+  const { world, all, sender } = await paged(['a', 'b']);
+  sender.to = [];
+  for (const one of all) {
+    void one.post({ labels: { alertname: 'X' }, endsAtMs: world.time.nowMs + LIFETIME_MS });
+    await world.run(500);
+  }
+  all[1]?.kill();
   await world.run(LIFETIME_MS + 6000);
   expect(story(world)).toEqual(['X fires', 'X ends']);
 });

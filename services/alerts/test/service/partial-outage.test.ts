@@ -15,7 +15,7 @@ async function started(options: WorldOptions) {
 }
 
 describe('an alert that is posted to one of two instances', () => {
-  it.each(['ab', 'b'])('is not resolved while %s cannot reach its partition, nor afterwards', async (names) => {
+  it.each(['ab', 'a', 'b'])('is not resolved while %s cannot reach its partition, nor afterwards', async (names) => {
     const { world, cutOff, first } = await started({ config: routesWith('5s') });
     const sender = Sender.start(world, first);
     await world.run(3000);

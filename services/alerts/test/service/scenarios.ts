@@ -10,6 +10,8 @@ receivers: [{ name: team }]
 const EVENTS_MS = 60_000;
 /** A fault-free period of two flush deadlines, which lets pending notifications go out. */
 const LENGTH_MS = 230_000;
+/** The alerts of an instance that has died are resolved after this time. */
+const PATIENCE_MS = 3_600_000;
 const HEARTBEAT_MS = 2500;
 const REPOST_MS = 10_000;
 
@@ -111,8 +113,11 @@ export async function play({ instances, mode, fails, answerMs, posts }: Scenario
   });
   const actors = new Map<number, Process>();
   instances.forEach((traits, index) => live(cluster, actors, { ...traits, index }));
-  for (const post of posts) postUntilOver(cluster, actors, post);
+  const takers = new Set<string>();
+  for (const post of posts) postUntilOver(cluster, actors, post, takers);
   await cluster.run(LENGTH_MS);
+  for (const { name } of actors.values()) takers.delete(name);
+  if (takers.size > 0) await cluster.run(PATIENCE_MS);
   const isCalm = instances.every(({ killedAtMs, outage }) => killedAtMs === undefined && outage === undefined);
   return { world: cluster, alive: [...actors.values()], isCalm };
 }
@@ -136,18 +141,21 @@ function live(
   if (backAfterMs !== undefined) cluster.time.after(killedAtMs + backAfterMs, start);
 }
 
-/** Reposts an alert to the live instances until it resolves, as Prometheus does. */
+/** Reposts an alert to the live instances until it resolves, as Prometheus does. Notes their names in `takers`. */
 function postUntilOver(
   cluster: SimulatedCluster,
   actors: ReadonlyMap<number, Process>,
   { to, name, n, atMs, lengthMs }: Scenario['posts'][number],
+  takers: Set<string>,
 ): void {
   const startsAtMs = START_MS + atMs;
   const endsAtMs = START_MS + atMs + lengthMs;
   for (let againMs = 0; againMs < lengthMs; againMs += REPOST_MS) {
     cluster.time.after(atMs + againMs, () => {
       const alive = [...actors.values()];
-      void alive[to % Math.max(1, alive.length)]?.post({ labels: { alertname: name, n }, startsAtMs, endsAtMs });
+      const taker = alive[to % Math.max(1, alive.length)];
+      if (taker !== undefined) takers.add(taker.name);
+      void taker?.post({ labels: { alertname: name, n }, startsAtMs, endsAtMs });
     });
   }
 }
