@@ -7,8 +7,6 @@
 // - A counter that differs by replica leapt when the elected vmagent died: the rate of `self_queries_total` was 54, not 1.
 //
 // These fail the release check:
-// - With several faults, a fresh sample is a minute late (`npm run simulate`, seeds 64000252 and 64000347), or a
-//   counter that differs by replica leaps once more than behind a tracker (64000558).
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
 // - After a long outage, a short-lived series can lack its stale marker (`long-outage.property.test.ts`, seed 9044), or
 //   the result of a rule its first sample (seed 11259).
@@ -37,27 +35,10 @@ export interface KnownFailure {
 const KNOWN_FAILURES: readonly KnownFailure[] = [
   {
     test: 'simulation',
-    seed: 42_000_022,
+    seed: 64_000_558,
     subject: 'dedup',
-    what: 'An operator undoes a failover within a second. Counters that differ by replica leap there and back.',
-    violations: ['false-step in c/requests_total{j0}: it leaps from a@56.431=9701056421 to b@77.745=9801077725'],
-  },
-  {
-    test: 'simulation',
-    seed: 53_000_786,
-    subject: 'dedup',
-    what: "A counter that differs by replica leaps at a failover. The tracker's hole happens to hide that.",
-    violations: ['false-step in c/requests_total{j0}: it leaps from a@12.66=9701012650 to b@15.538=9801015521'],
-  },
-  {
-    test: 'simulation',
-    seed: 53_000_360,
-    subject: 'dedup',
-    what: "A series with old timestamps of its own begins during vmagent's failed scrape. It is ended, and lacks a sample.",
-    violations: [
-      'missing in c/load{j2}: a@500.251=837 did not come out',
-      'foreign-marker in c/load{j2}: a@556.592=stale ends it, despite a@620.251=601',
-    ],
+    what: 'A standby supplies a target that the elected replica cannot reach. Its counters differ by replica, and leap later.',
+    violations: ['false-step in c/requests_total{j0}: it leaps from b@2261.904=9801926429 to c@2326.102=9901990665'],
   },
   {
     test: 'differential',

@@ -3,6 +3,9 @@ import type { LogRecord } from '@tandem/log';
 import { FAR_AHEAD_MS, isFarAhead } from '@tandem/prometheus/series';
 import { HEADER, heartbeatRecord, isBody, readHeader, type SamplesHeaders } from '@tandem/records';
 
+/** Brokers take turns at stamping a partition, and their clocks differ a little. */
+export const STEADY_MS = 2000;
+
 /** The times that ingest and the sender have given a record, Unix ms. */
 interface OwnTimes {
   readonly receivedAtMs: number;
@@ -39,7 +42,7 @@ export function isTakenBack(
 
 /** Returns when the merge takes a record to have come. Old samples alone cannot correct a log whose clock is behind. */
 export function arrivalMs({ timestampMs }: LogRecord, clockMs: number): number {
-  return isFarAhead(clockMs, timestampMs) ? clockMs : timestampMs;
+  return timestampMs < clockMs - STEADY_MS ? clockMs : timestampMs;
 }
 
 /** Checks whether a record surely came before a log time. One without samples, or with only old ones, may not tell. */

@@ -83,5 +83,6 @@ export function judgedHeartbeat(
 export function requestTimesOf(headers: SamplesHeaders, nowMs: number): RequestTimes | undefined {
   const { span, receivedAtMs, upSamples = 0, scrapes = '' } = headers;
   if (span === undefined || hasOnlyMarkers(scrapes)) return undefined;
-  return { newestMs: span.maxTimestampMs, receivedAtMs, nowMs, hasUp: upSamples > 0 };
+  // Only a leap of both clocks looks like a pause.
+  return { newestMs: span.maxTimestampMs, receivedAtMs: Math.min(receivedAtMs, nowMs), nowMs, hasUp: upSamples > 0 };
 }

@@ -102,9 +102,10 @@ function* judgeDelivery(kept: Kept, around: Surroundings): Iterable<Finding> {
     const ownMs = own !== undefined && isSame(own, sample) ? own.storedMs : Infinity;
     const allowedMs = DELAY_MS + (sample.stale ? senders.nextScrapeMs(sample, kept.series.intervalMs) : 0);
     // No query about the present finds a sample before its own time.
-    const fromMs = Math.max(sample.arrivedMs, sample.timestampMs);
+    const fromMs = Math.max(sample.electedMs ?? sample.arrivedMs, sample.timestampMs);
     const storedMs = ownMs <= fromMs + allowedMs ? ownMs : Math.min(ownMs, replacedMs(kept, at, around));
     const delayMs = storedMs - fromMs;
+    if (sample.stale && sample.arrivedMs + allowedMs > (run.endMs ?? Infinity)) continue;
     if (storedMs === Infinity) {
       yield ['missing', sample, `${pointText(sample)} did not come out`];
       return;

@@ -13,6 +13,8 @@ export interface Delivered extends Point {
   readonly arrivedMs: number;
   /** Whether its replica was elected when it arrived, so that a plain tracker forwards it. */
   readonly isElected: boolean;
+  /** When its cluster got its first election, if that was after its arrival. A tracker holds it until then too. */
+  readonly electedMs?: number;
 }
 
 /** A sample that Tandem has sent to the store. */
@@ -39,6 +41,8 @@ export interface PairRun {
   readonly series: readonly SeriesRun[];
   /** What has arrived after this time may still be on its way. */
   readonly untilMs: number;
+  /** When the run has ended, if a stale marker can wait for longer than from `untilMs` to then. */
+  readonly endMs?: number;
   /** How far the replicas' clocks differ. Two scrapes of one moment have timestamps that are this far apart. */
   readonly clocksApartMs?: number;
   /** Returns the time that Tandem's machine shows, if its clock can leap ahead. That looks just like an outage. */

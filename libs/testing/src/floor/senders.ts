@@ -33,7 +33,7 @@ export class Senders {
       const ordered = [...own.values()].sort((a, b) => a.arrivedMs - b.arrivedMs);
       const heardMs = ordered.map(({ arrivedMs }) => arrivedMs);
       this.#heardMs.set(replica, heardMs);
-      this.#lateMs.set(replica, lateArrivals(ordered, shownMs));
+      this.#lateMs.set(replica, [...lateArrivals(ordered, (atMs) => atMs), ...lateArrivals(ordered, shownMs)]);
     }
   }
 

@@ -22,7 +22,11 @@ export interface CatchUp {
   /** The log time until which it counts as catching up, and how late its requests were when that was set. */
   readonly untilMs: number;
   readonly behindMs: number;
+  /** Whether only requests without an `up` have looked late. A punctual `up` then shows that they were not. */
+  readonly isInDoubt: boolean;
 }
+
+export const IN_TIME = { untilMs: 0, behindMs: 0, isInDoubt: false } as const;
 
 /** A request's newest sample, its arrival at ingest, and its log time, all Unix ms. */
 export interface RequestTimes {
@@ -42,19 +46,23 @@ export function catchUpAfter(before: CatchUp | undefined, request: RequestTimes)
   const { newestMs, receivedAtMs, nowMs, hasUp } = request;
   const reachedMs = Math.min(newestMs, receivedAtMs);
   const delayMs = receivedAtMs - reachedMs;
-  if (before === undefined) return { reachedMs, delayMs, pauseMs: 0, resumedMs: 0, untilMs: 0, behindMs: 0 };
+  if (before === undefined) return { reachedMs, delayMs, pauseMs: 0, resumedMs: 0, ...IN_TIME };
   const isLate = delayMs > before.delayMs + BATCHES_MS;
-  const catchingUp = { untilMs: nowMs + OVERTAKEN_MS, behindMs: delayMs };
+  const isSure = isCatchingUp(before, nowMs) && !before.isInDoubt;
+  const catchingUp = { untilMs: nowMs + OVERTAKEN_MS, behindMs: delayMs, isInDoubt: !hasUp && !isSure };
   if (reachedMs <= before.reachedMs) {
     // An idle queue can end the pause with a fresh request, before those that waited.
+    if (before.isInDoubt && hasUp && delayMs > BATCHES_MS) return { ...before, isInDoubt: false };
     const isOvertaken = isLate && hasUp && nowMs < before.resumedMs + OVERTAKEN_MS && !isCatchingUp(before, nowMs);
     return isOvertaken ? { ...before, ...catchingUp, untilMs: before.resumedMs + OVERTAKEN_MS } : before;
   }
   const pauseMs = receivedAtMs - before.reachedMs - before.delayMs;
   const resumedMs = pauseMs > Math.max(BATCHES_MS, UNUSUAL * before.pauseMs) ? nowMs : before.resumedMs;
   const hasGained = isCatchingUp(before, nowMs) && delayMs > DELIVERY_MS && delayMs < before.behindMs - BATCHES_MS;
-  const { untilMs, behindMs } = isLate || hasGained ? catchingUp : before;
-  return { reachedMs, delayMs, pauseMs, resumedMs, untilMs, behindMs };
+  const progress = { reachedMs, delayMs, pauseMs, resumedMs };
+  if (isLate || hasGained) return { ...progress, ...catchingUp };
+  if (!before.isInDoubt || !hasUp) return { ...before, ...progress };
+  return delayMs > BATCHES_MS ? { ...before, ...progress, isInDoubt: false } : { ...progress, ...IN_TIME };
 }
 
 export function isCatchingUp(sender: CatchUp | undefined, nowMs: number): boolean {

@@ -1,12 +1,10 @@
 // Says when the merge's assumptions do not hold, so that the stream has to go plain (SPEC.md, "The guard"). It is pure.
 import type { LogRecord } from '@tandem/log';
 
-import { setsClockBack } from '../log-time.ts';
+import { setsClockBack, STEADY_MS } from '../log-time.ts';
 
 /** A stream stays plain for this long after an assumption has failed. */
 export const PLAIN_MS = 300_000;
-/** Brokers take turns at stamping a partition, and their clocks differ a little. */
-const STEADY_MS = 2000;
 
 /**
  * The merge measures all waits in log time, which never runs backwards.

@@ -34,6 +34,8 @@ export interface Situation extends Omit<MergeSettings, 'isWindowChosen'> {
   readonly waitMs: number;
   /** Whether a standby is also waited for while it is silent or behind. */
   readonly awaitsBacklogs: boolean;
+  /** Whether a backlog may lack a request. Only a tick looks for its holes, and can rule that out. */
+  readonly mayLackRequest: boolean;
   /** The replicas whose samples may be used, sorted by name. */
   readonly replicas: readonly Progress[];
   /** The time that the fastest replica has reached. It runs on for the grace period while none is sending. */
@@ -81,6 +83,7 @@ export function situationOf(state: Followed, elected: string, settings: MergeSet
     isPlain,
     waitMs,
     awaitsBacklogs,
+    mayLackRequest: true,
     replicas,
     clockMs,
     slowestMs,

@@ -91,15 +91,15 @@ export function decodeMerge(
 
 function catchUpText(catchUp: CatchUp | undefined): string {
   if (catchUp === undefined) return '';
-  const { reachedMs, delayMs, pauseMs, resumedMs, untilMs, behindMs } = catchUp;
-  return [reachedMs, delayMs, pauseMs, resumedMs, untilMs, behindMs].join(' ');
+  const { reachedMs, delayMs, pauseMs, resumedMs, untilMs, behindMs, isInDoubt } = catchUp;
+  return [reachedMs, delayMs, pauseMs, resumedMs, untilMs, behindMs, Number(isInDoubt)].join(' ');
 }
 
 function readCatchUp(text: string): CatchUp | undefined {
   const numbers = text.split(' ').map(Number);
   const [reachedMs = NaN, delayMs = NaN, pauseMs = NaN, resumedMs = NaN, untilMs = NaN, behindMs = NaN] = numbers;
   const catchUp = { reachedMs, delayMs, pauseMs, resumedMs, untilMs, behindMs };
-  return Object.values(catchUp).some(Number.isNaN) ? undefined : catchUp;
+  return Object.values(catchUp).some(Number.isNaN) ? undefined : { ...catchUp, isInDoubt: numbers[6] === 1 };
 }
 
 /** Creates the state of a stream, which is new unless it was stored. */

@@ -11,6 +11,7 @@ import { ElectedGate } from './decide/elected-gate.ts';
 import { unsettledTargets } from './decide/unsettled-targets.ts';
 import { isElectedAway } from './evidence/absence.ts';
 import { Evidence } from './evidence/evidence.ts';
+import { hasOpenHole } from './evidence/open-holes.ts';
 import { PLAIN_MS } from './guard.ts';
 import type { Moment } from './moment.ts';
 import { OutputView } from './output-view.ts';
@@ -19,7 +20,7 @@ import { finishRelay, relayDue, withoutRelayed } from './relay/relayed-targets.t
 import type { OpenTarget } from './sent/open-target.ts';
 import { type OpenOptions, OpenTargets } from './sent/open-targets.ts';
 import type { PartitionRecords } from './sent/partition-records.ts';
-import { electedHeldFromMs, type Followed, heldFromMs, isBacklog, situationOf } from './situation.ts';
+import { electedHeldFromMs, type Followed, heldFromMs, isBacklog, type Situation, situationOf } from './situation.ts';
 import type { Position, StreamState } from './stream.ts';
 import { RECENT_MS, SILENCE_MS } from './waits.ts';
 import { type FillOptions, reportFill } from './write/fill-report.ts';
@@ -103,7 +104,8 @@ export class StreamMerge {
       this.#leftOffMs = undefined;
     }
     state.elected = elected;
-    state.electedAtMs = nowMs;
+    // The records that have waited for a shard's first election were never a standby's.
+    state.electedAtMs = hasBacklog ? -Infinity : nowMs;
     if (elected !== undefined) state.replicas.expect(elected.replica);
     this.#election = elected === undefined ? 'none' : hasBacklog ? 'with-backlog' : 'plain';
     this.reset();
@@ -253,6 +255,9 @@ export class StreamMerge {
     moment = this.#momentAt(elected, position);
     giveUpOnOverdue(moment);
     await emitPlainTargets(moment, maxSamples);
+    const { situation } = moment.view;
+    if (situation.replicas.some((replica) => replica.mayOvertake) && !(await hasOpenHole(moment)))
+      moment = { ...moment, view: this.#viewOf({ ...situation, mayLackRequest: false }) };
     this.#finish(await decideOn([...open.all.values()], moment, maxSamples), position);
   }
 
@@ -299,7 +304,8 @@ export class StreamMerge {
     if (!partition.index.covers(this.#key, historyMs)) await filter.lookBack(this.#key, historyMs);
     const momentNow = (): Moment => ({ ...this.#momentAt(elected, position, state), isElection: false });
     const { held } = await unsettledTargets(momentNow());
-    const fromMs = Math.max(state.electedFromMs, position.nowMs - RECENT_MS);
+    // What it has sent as a standby is not owed, and no counter of that has been compared.
+    const fromMs = Math.max(state.electedFromMs, state.electedAtMs, position.nowMs - RECENT_MS);
     // A record that has caused an election is a standby's.
     const untilMs = state === this.state ? Infinity : this.state.electedAtMs;
     if (held.size > 0) await emitAllWaiting(momentNow(), held, { fromMs, untilMs });
@@ -392,13 +398,17 @@ export class StreamMerge {
   }
 
   #viewAt({ replica }: SupplyingReplica, { nowMs }: Pick<Position, 'nowMs'>, state: Followed = this.state): OutputView {
-    const { index, activeSettings } = this.#options.state;
+    const { activeSettings } = this.#options.state;
     const { tenant, cluster } = this.state.stream.name;
     const { enabled: fills, up } = activeSettings.rules().fill(tenant, clusterIdOf(tenant, cluster));
     const { current } = activeSettings;
     const window = { windowMs: current.seamWindowMs, isWindowChosen: isWindowChosen(current) };
     const settings = { ...window, fills, fillsUp: fills && up === 'any' };
-    const situation = situationOf(state, replica, settings, nowMs);
+    return this.#viewOf(situationOf(state, replica, settings, nowMs));
+  }
+
+  #viewOf(situation: Situation): OutputView {
+    const { index } = this.#options.state;
     return new OutputView(index.targets(this.#key), index.sources(this.#key), situation, this.#unpairedMsOf);
   }
 }

@@ -2,6 +2,7 @@ import {
   BATCHES_MS,
   type CatchUp,
   catchUpAfter,
+  IN_TIME,
   isCatchingUp,
   mayOvertake,
   OVERTAKEN_MS,
@@ -12,7 +13,7 @@ import { type ReplicaRecord, tableKeyOf } from '../replica-record.ts';
 /** Beyond this many senders in a partition, the one that was heard longest ago is forgotten. */
 const MAX_SENDERS = 4096;
 
-const PUNCTUAL: CatchUp = { reachedMs: 0, delayMs: 0, pauseMs: Infinity, resumedMs: 0, untilMs: 0, behindMs: 0 };
+const PUNCTUAL: CatchUp = { reachedMs: 0, delayMs: 0, pauseMs: Infinity, resumedMs: 0, ...IN_TIME };
 
 export function senderOf({ record, headers }: ReplicaRecord): string {
   return `${tableKeyOf(record.key)} ${headers.agent ?? ''}`;

@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { Random, testSeed } from '@tandem/testing';
 
 import { SETTINGS } from '../support/pipeline.ts';
-import { merge, type Point, type Request, scrapes, without } from './pair.ts';
+import { heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
 
 // The simulated log adds an abort listener for each wait.
 setMaxListeners(0);
@@ -70,4 +70,27 @@ test('a failed scrape is filled although a Prometheus sends guests under the sam
   const values = (await merge(requests)).get('load@one')?.map(({ value }) => value);
   expect(values).toContain(293);
   expect(values).not.toContain('stale');
+});
+
+describe('a backlog that comes in order', () => {
+  const pod = (name: string, from: number, until: number): Request[] => scrapes('a', name, { every: 60, from, until });
+  const backlog = heldUp([...pod('old@pod', 0, 1200), ...pod('new@pod', 1200, 2400)], 30, 2400);
+  const ticks = (seconds: number): Request[] => scrapes('a', 'other', { every: 1, from: 2401, until: 2401 + seconds });
+
+  test.each([1, 5])('is passed on within 15 s, with its young and its new series (%i instances)', async (takeovers) => {
+    const output = await merge([...backlog, ...ticks(14)], SETTINGS, takeovers, 0);
+    expect(output.get('old@pod')).toHaveLength(20);
+    expect(output.get('new@pod')).toHaveLength(20);
+  });
+
+  test('keeps a new series waiting while an older one shows that a request is missing', async () => {
+    const first = (series: string, at: number): Point => [series, at, at];
+    const steady = scrapes('a', 'load@pod', { every: 15, from: 0, until: 100 });
+    const requests = [105, 120, 135, 150].map((time): Request => {
+      return { at: time === 105 ? 260 : 200, replica: 'a', points: [first('load@pod', time), first('new@pod', time)] };
+    });
+    const others = scrapes('a', 'other', { every: 1, from: 201, until: 280 });
+    const output = await merge([...steady, ...requests, ...others]);
+    expect(output.get('new@pod')?.map(({ at }) => at)).toEqual([105, 120, 135, 150]);
+  });
 });

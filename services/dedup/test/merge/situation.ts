@@ -4,6 +4,7 @@ export const USUAL_SITUATION = {
   fills: true,
   fillsUp: false,
   isPlain: false,
+  mayLackRequest: true,
   waitMs: 10_000,
   awaitsBacklogs: false,
 } as const;

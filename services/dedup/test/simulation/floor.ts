@@ -1,6 +1,6 @@
 // Shows a simulated world to the judge of the floor.
 import { FAR_AHEAD_MS } from '@tandem/prometheus/series';
-import type { PairRun, SeriesRun } from '@tandem/testing';
+import type { Delivered, PairRun, SeriesRun } from '@tandem/testing';
 
 import { T0 } from '../support/pipeline.ts';
 import { type Delivery, UNDECIDED_MS } from './judge.ts';
@@ -9,22 +9,27 @@ import type { History } from './world/history.ts';
 import { shownMs } from './world/jump.ts';
 import { type Cluster, idOf, shiftAt, type World } from './world/world.ts';
 
-/** A barrier follows the first request after a vacancy within this time. */
-const VACANT_MS = 30_000;
-
 /** Returns one run for each cluster. Strays belong to the one that their label names. */
 export function pairRunsOf(world: World, { truths }: History, output: Output): readonly PairRun[] {
   const { jump } = world;
   const seriesOf = (name: string, target: string): readonly SeriesRun[] => {
     const truth = truths.get(name);
     if (truth === undefined) return [];
-    const isElected = electionOf(name.split('/')[0] ?? '', output);
+    const elections = output.elections.filter(({ cluster }) => name.startsWith(`${cluster}/`));
+    const isElected = ({ replica, arrivedMs }: Delivery): boolean =>
+      elections.findLast(({ trueMs }) => trueMs - T0 <= arrivedMs)?.replica === replica;
     const stored = (output.series.get(name) ?? []).map((sample) => ({ ...sample, storedMs: sample.earliestMs }));
-    // A tracker may forward the old replica's request that causes an election, or not. This one does as Tandem did.
+    // A request in the millisecond of an election may have come before it or after it. This tracker does as Tandem did.
+    const wasElectedThen = (sample: Delivery): boolean =>
+      isElected({ ...sample, arrivedMs: sample.arrivedMs - 1 }) ||
+      elections.some(({ replica, trueMs }) => replica === sample.replica && trueMs - T0 === sample.arrivedMs);
     const isLast = (sample: Delivery): boolean =>
-      isElected({ ...sample, arrivedMs: sample.arrivedMs - 1 }) &&
-      stored.some(({ timestampMs }) => timestampMs === sample.timestampMs);
-    const delivered = truth.deliveries.map((sample) => ({ ...sample, isElected: isElected(sample) || isLast(sample) }));
+      wasElectedThen(sample) && stored.some(({ timestampMs }) => timestampMs === sample.timestampMs);
+    const delivered = truth.deliveries.map((sample): Delivered => {
+      const first = elections.find((election) => hasWaitedFor(election, sample));
+      if (first === undefined) return { ...sample, isElected: isElected(sample) || isLast(sample) };
+      return { ...sample, isElected: sample.replica === first.replica, electedMs: first.trueMs - T0 };
+    });
     return [
       {
         name,
@@ -45,21 +50,15 @@ export function pairRunsOf(world: World, { truths }: History, output: Output): r
       ids.filter((id) => id.startsWith(`${cluster.name}/`)).flatMap((id) => seriesOf(id, job)),
     ),
     untilMs: world.durationMs - UNDECIDED_MS,
+    endMs: world.durationMs,
     clocksApartMs: clocksApartMs(cluster),
     shownMs: (atMs) => Math.max(atMs, shownMs(jump, 'ingest', atMs)),
   }));
 }
 
-/** Returns whether a sample's replica was elected when it arrived. */
-function electionOf(cluster: string, { elections }: Output): (sample: Delivery) => boolean {
-  const own = elections.filter((election) => election.cluster === cluster);
-  return ({ replica, arrivedMs }) => {
-    const at = own.findLastIndex(({ trueMs }) => trueMs - T0 <= arrivedMs);
-    const next = own[at + 1];
-    // A cluster is vacant before it is seen anew, and the shards of a spread one then accept nobody.
-    const isVacant = next?.reason === 'first-seen' && next.trueMs - T0 - arrivedMs < VACANT_MS;
-    return own[at]?.replica === replica && !isVacant;
-  };
+/** The shards of a spread cluster keep what arrives while it is new or vacant for its next election. */
+function hasWaitedFor({ vacantFromMs, trueMs }: Output['elections'][number], { arrivedMs }: Delivery): boolean {
+  return vacantFromMs - T0 < arrivedMs && arrivedMs < trueMs - T0;
 }
 
 /** A clock that is far ahead does not count, because nothing that it stamps may stand in for another sample. */

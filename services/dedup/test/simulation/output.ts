@@ -35,8 +35,15 @@ export interface Output {
   readonly series: ReadonlyMap<string, readonly OutputSample[]>;
   /** The watermarks of each partition. */
   readonly watermarks: readonly (readonly number[])[];
-  /** Each has the true time from which its replica's records were accepted, whatever the log's clock showed. */
-  readonly elections: readonly (Election & { readonly trueMs: number })[];
+  readonly elections: readonly TimedElection[];
+}
+
+/** An election with true times, whatever the log's clock showed. */
+interface TimedElection extends Election {
+  /** Its replica's records were accepted from this time on. */
+  readonly trueMs: number;
+  /** The shards of a spread cluster have waited for it since this time. It is ∞ if nothing has waited. */
+  readonly vacantFromMs: number;
 }
 
 export function outputOf(storage: SimulatedStorage): Output {
@@ -58,7 +65,8 @@ export function outputOf(storage: SimulatedStorage): Output {
   const elections = recordsOf(storage, TOPICS.elections).map((record) => {
     const decoded = electionRecord.decode(record);
     if (!decoded.ok) throw new Error(`cannot read an election: ${decoded.problem}`);
-    return { ...decoded.value, trueMs: followedMs(storage, decoded.value) };
+    const election = decoded.value;
+    return { ...election, trueMs: followedMs(storage, election), vacantFromMs: vacantFromMs(storage, election) };
   });
   return { series: new Map(series.all), watermarks, elections };
 }
@@ -97,6 +105,18 @@ function followedMs(storage: SimulatedStorage, election: Election): number {
     recordsOf(storage, TOPICS.samples).find(isBarrier) ??
     storage.records(TOPICS.samples, sourcePartition).find(({ offset }) => offset === sourceOffset);
   return cause === undefined ? NaN : trueMsOf(cause);
+}
+
+function vacantFromMs(storage: SimulatedStorage, { cluster, epoch, reason }: Election): number {
+  const barriers = recordsOf(storage, TOPICS.samples).flatMap((record) => {
+    const barrier = barrierRecord.is(record.headers) ? barrierRecord.decode(record) : undefined;
+    return barrier?.ok === true && barrier.value.cluster === cluster
+      ? { ...barrier.value, atMs: trueMsOf(record) }
+      : [];
+  });
+  if (reason !== 'first-seen' || barriers.length === 0) return Infinity;
+  const end = barriers.find((barrier) => barrier.epoch === epoch - 1 && barrier.replica === null);
+  return end?.atMs ?? (epoch === 1 ? -Infinity : Infinity);
 }
 
 function trueMsOf({ trueMs, timestampMs }: TestRecord): number {

@@ -77,6 +77,7 @@ export class CohortDecision {
     if (this.#session.evidence.isAway) await this.#mendTornScrape();
     this.#refuseWhatWasReplaced();
     this.#refuseWhatWasLeftOut();
+    this.#refuseWhatIsBlocked();
     const isWaiting = await this.#takeScrapes();
     await this.#flush(isWaiting);
     return isWaiting;
@@ -135,6 +136,17 @@ export class CohortDecision {
     this.#refuseBefore(elected, electedFromMs);
     // The source has been elected and replaced since, so it still offers what its own election has left out.
     if (!isOwn && epoch < moment.elected.epoch - 1) this.#refuseBefore(source, heldFromMs(view.situation));
+  }
+
+  /** Timestamps that are far ahead block all earlier ones of the standbys, which would be tried anew at every tick. */
+  #refuseWhatIsBlocked(): void {
+    const { table, situation } = this.#session.moment.view;
+    const blockedMs = this.#kinds.reduce((least, row) => Math.min(least, table.lastMs(row)), Infinity);
+    if (blockedMs <= this.#emitted.lastMs) return;
+    for (const replica of this.#cohort.copies.keys()) {
+      if (replica === situation.elected) continue;
+      this.#refused.set(replica, Math.max(blockedMs, this.#refused.get(replica) ?? -Infinity));
+    }
   }
 
   /** Whether the source sent the next scrape in time, well before its election, and was not allowed to add it. */
@@ -302,10 +314,10 @@ export class CohortDecision {
     // Those series would stand beside the standby's, but a marker might end what a late elected replica continues.
     if (comparison.lacksUnended && !this.#hasElectedPassed(scrape)) return 'wait';
     const verdict = await this.#verdictOf(comparison);
-    // Counters that differ by replica leap at an election in any case, unless they have ended before it.
-    const isEndedBefore = (later: Scrape): boolean =>
-      later.markers > 0 && later.timeMs > scrape.timeMs && later.arrivedMs < view.situation.electedAtMs;
-    const isRefused = verdict === 'differs' && (isFill || copies.get(replica)?.some(isEndedBefore) === true);
+    // Counters that differ by replica leap at an election in any case, once the new replica sends them.
+    const isSinceElection = (later: Scrape): boolean =>
+      later.kind !== 'end' && later.arrivedMs >= view.situation.electedAtMs && later.samples >= scrape.samples;
+    const isRefused = verdict === 'differs' && (isFill || copies.get(replica)?.some(isSinceElection) !== true);
     if (isRefused && isFill) this.#refused.set(replica, Infinity);
     if (verdict === 'behind') this.#leftOut += scrape.samples;
     if (verdict === 'behind' || isRefused) {

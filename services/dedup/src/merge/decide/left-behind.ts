@@ -5,7 +5,7 @@ import type { Emitted, OutputView } from '../output-view.ts';
 import type { Cohort } from '../sent/cohorts.ts';
 import type { Part } from '../sent/part.ts';
 import type { Piece } from '../sent/piece.ts';
-import { progressOf } from '../situation.ts';
+import { isBacklog, progressOf } from '../situation.ts';
 import { DELIVERY_MS } from '../waits.ts';
 
 /** Series that get a stale marker at the time of one scrape, each with a piece that has its labels. */
@@ -41,7 +41,8 @@ export function leftBehind(key: number, cohort: Cohort, emitted: Emitted, view: 
   for (const [row, { timeMs, isStale, piece }] of newest) {
     const next = copies.get(source)?.find((scrape) => scrape.timeMs > table.lastMs(row) + intervalMs / 2);
     // vmagent's marker for another series of a delayed target is no scrape, and lies far ahead of this one's samples.
-    if (next?.kind === 'end' && next.timeMs - table.lastMs(row) > HOLE_INTERVALS * intervalMs + DELIVERY_MS) continue;
+    const isFarAhead = (next?.timeMs ?? 0) - table.lastMs(row) > HOLE_INTERVALS * intervalMs + DELIVERY_MS;
+    if (next?.kind === 'end' && (isFarAhead || isBacklog(table.lastMs(row), table.seenMs(row)))) continue;
     if (!behind.has(row) || next === undefined || next.timeMs > lastMs) continue;
     const isEnded = isStale && timeMs <= next.timeMs + intervalMs;
     const isAbandoned = source === situation.elected && view.sourceOf(row) !== source;

@@ -85,6 +85,7 @@ export function nextScrape(question: Question): Next {
 /**
  * Checks whether a scrape of a backlog has to wait for requests that it may have overtaken. Only one that is whole and
  * continues its cohort shows that none is missing. The cohort waits as a whole, or it would leave some series behind.
+ * One that is new or uneven cannot show a hole, so it goes by the other cohorts of its stream.
  *
  * @param known the cohort with the interval that the output shows
  */
@@ -94,6 +95,8 @@ export function mayHaveOvertaken(
   { replica, scrape }: Omit<Choice, 'reason'>,
 ): boolean {
   if (!scrape.isBacklog || !mayReorder(situation, replica)) return false;
+  const canShowHole = known.isRunning && known.isSteady && known.intervalMs > 0;
+  if (!canShowHole && !situation.mayLackRequest && situation.nowMs >= scrape.arrivedMs + BATCHES_MS) return false;
   const scrapes = copies.get(replica) ?? [];
   const next = scrapes.find(({ timeMs }) => timeMs > scrape.timeMs);
   const isWhole = scrape.samples >= Math.max(known.series, next?.samples ?? 0);
@@ -173,7 +176,8 @@ function hasHadItsChance({ emitted, copies, situation, signs }: Facts, other: Pr
     return true;
   // Timestamps of a series' own are often this far apart when nothing is missing.
   const isUsual = !emitted.isSteady && kind === 'data' && timeMs - lastMs <= USUAL_SPREAD * intervalMs;
-  if (isUsual && !(isElected && isBacklog(other.reachedMs, other.heardAtMs))) return true;
+  const mayHaveBacklog = isBacklog(other.reachedMs, other.heardAtMs) || mayReorder(situation, choice.replica);
+  if (isUsual && !(isElected && mayHaveBacklog)) return true;
   const holeMs = lastMs + HOLE_INTERVALS * intervalMs;
   if (other.mayOvertake && timeMs > holeMs && waitedMs < overtakenMs(situation)) return false;
   // A replica sends a series in order, so only its next scrape is still to come once most queues are past the hole.
@@ -183,7 +187,9 @@ function hasHadItsChance({ emitted, copies, situation, signs }: Facts, other: Pr
   const newest = copies.get(other.replica)?.at(-1);
   const past = copies.get(other.replica)?.find(isPast);
   if (past && (2 * past.samples > emitted.series || situation.nowMs >= past.arrivedMs + BATCHES_MS)) return true;
-  if (kind === 'end' && newest?.kind === 'end' && newest.timeMs > lastMs - intervalMs / 2) return true;
+  // The elected replica may have recovered with a scrape that is still on its way.
+  const endedFromMs = isElected ? timeMs - intervalMs : lastMs - intervalMs / 2;
+  if (kind === 'end' && newest?.kind === 'end' && newest.timeMs > endedFromMs) return true;
   const delayMs = Math.max(0, seenMs - lastMs);
   const lacksIt = isElected ? signs.report === 'failing' : newest === undefined && emitted.source === situation.elected;
   if (lacksIt && other.reachedMs >= untilMs + delayMs) return true;

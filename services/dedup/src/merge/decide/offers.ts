@@ -44,11 +44,12 @@ export function offerOf(question: Question, replica: string): Offer | undefined 
   // A pair that returns after an agent has stood in for it leaves no hole.
   const coveredMs = replica === situation.elected ? Math.max(lastMs, signs.unpairedMs) : lastMs;
   const holeMs = coveredMs + (HOLE_INTERVALS + (replica === source ? 0 : JITTER)) * intervalMs;
-  const usable = copies.get(replica)?.filter((one) => one.timeMs > afterMs && isUsable(question, replica, one));
+  const later = copies.get(replica)?.filter(({ timeMs }) => timeMs > afterMs) ?? [];
+  const mayUse = (one: Scrape): boolean => isUsable(question, replica, one);
   const fits = ({ kind, timeMs }: Scrape): boolean => kind === 'data' && !(isRunning && timeMs > holeMs);
   const ends = ({ kind, samples }: Scrape): boolean => kind === 'end' && replica === source && samples >= series;
-  const first = isRunning ? usable?.find((one) => fits(one) || ends(one)) : undefined;
-  const scrape = first?.kind === 'data' ? first : usable?.[0];
+  const first = isRunning ? later.find((one) => (fits(one) || ends(one)) && mayUse(one)) : undefined;
+  const scrape = first?.kind === 'data' ? first : later.find(mayUse);
   return scrape && { replica, scrape, fits: fits(scrape) };
 }
 
@@ -77,7 +78,8 @@ function mayEnd(question: Question, replica: string, end: Scrape): boolean {
   // A few markers of another replica may be just one queue's part of a scrape with data.
   const isSourceSending = (progressOf(situation, emitted.source)?.silentMs ?? Infinity) < SILENCE_MS;
   if (replica !== emitted.source && end.samples < emitted.series && isSourceSending) return false;
-  return (isOwn && signs.report !== 'failing') || !isAheadOfSamples(question, replica, end);
+  const isOwed = isOwn && end.arrivedMs >= situation.electedAtMs;
+  return (isOwed && signs.report !== 'failing') || !isAheadOfSamples(question, replica, end);
 }
 
 /** Checks whether the elected replica goes on after a standby's end, without having ended the cohort itself. */

@@ -127,6 +127,8 @@ export class CohortWriter {
     const dueUntilMs = new Map<number, number>();
     let isHolding = false;
     for (const { sent, row, timestampMs, isStale } of held) {
+      // A tracker has dropped the markers that it sent as a standby, and one can lie far ahead of its series.
+      if (isStale && sent.arrivedMs < situation.electedAtMs) continue;
       if (hasWaited(sent.arrivedMs, isStale, emitted, situation)) dueUntilMs.set(row, timestampMs);
       else isHolding = true;
     }
@@ -143,17 +145,20 @@ export class CohortWriter {
   #held(afterMs: number): readonly Picked[] {
     const { table, situation } = this.#moment.view;
     const fromMs = electedHeldFromMs(situation);
+    // A stale marker can wait for one interval more.
+    const markersFromMs = Math.max(fromMs - (this.#intervalMs || 0), situation.electedFromMs);
     const held: Picked[] = [];
     for (const part of this.#cohort.parts) {
       const { piece } = part;
       const { sent } = piece;
-      if (sent.replica !== situation.elected || sent.arrivedMs < fromMs) continue;
+      if (sent.replica !== situation.elected || sent.arrivedMs < markersFromMs) continue;
       for (let n = part.firstNew(table); n < part.length; n++) {
         const at = part.index(n);
         const row = piece.row(at);
         const timestampMs = piece.timestampMs(at);
-        if (timestampMs > Math.max(afterMs, table.lastMs(row)))
-          held.push({ sent, row, timestampMs, isStale: piece.isStale(at), piece, at });
+        const isStale = piece.isStale(at);
+        if (timestampMs > Math.max(afterMs, table.lastMs(row)) && (isStale || sent.arrivedMs >= fromMs))
+          held.push({ sent, row, timestampMs, isStale, piece, at });
       }
     }
     return held.sort((a, b) => a.timestampMs - b.timestampMs);
@@ -249,7 +254,7 @@ export class CohortWriter {
         const row = piece.row(at);
         const timestampMs = piece.timestampMs(at);
         const timeMs = piece.timeMs(at);
-        if (timestampMs <= table.lastMs(row) || (timeMs !== timestampMs && sent.arrivedMs <= correctMs)) continue;
+        if (timestampMs <= table.lastMs(row) || (timeMs !== timestampMs && sent.arrivedMs < correctMs)) continue;
         const isStale = piece.isStale(at);
         const isLater = timeMs > untilMs && !(isStale && isOfScrape(timeMs, untilMs));
         if (isLater) unpicked.add(row);
@@ -301,15 +306,19 @@ export class CohortWriter {
   async #withoutDips(picks: readonly Picked[], take: Take, { intervalMs }: Emitted): Promise<readonly Picked[]> {
     const { view, reader } = this.#moment;
     const { table } = view;
-    const isJudged = ({ timestampMs }: Picked): boolean => take.isCompared === true && timestampMs >= take.fromMs;
+    // No comparison judges a timestamp that is far ahead.
+    const isCompared = ({ piece, at, timestampMs }: Picked): boolean =>
+      take.isCompared === true && piece.timeMs(at) === timestampMs;
+    const isJudged = (picked: Picked): boolean => isCompared(picked) && picked.timestampMs >= take.fromMs;
     const lower = picks.filter((picked) => !isJudged(picked) && mayFall(view, picked.piece, picked.at));
     if (lower.length === 0) return picks;
     const isCounter = await reader.countersOf(recordsOf(lower));
     const higher = picks.filter(({ row, piece, at }) => piece.value(at) >= table.value(row));
     const backMs = new Map(higher.map(({ row, timestampMs }) => [row, timestampMs]));
-    const isDip = ({ row, timestampMs, piece, at }: Picked): boolean => {
+    const isDip = (picked: Picked): boolean => {
+      const { row, timestampMs, piece, at } = picked;
       const comesBack = timestampMs <= (backMs.get(row) ?? -Infinity);
-      if (isCounter(piece.sent, piece.position(at))) return comesBack || take.isCompared !== true;
+      if (isCounter(piece.sent, piece.position(at))) return comesBack || !isCompared(picked);
       // Any other series may be a gauge, so it loses only a sample in whose place its last one stands.
       return comesBack && timestampMs - table.lastMs(row) <= intervalMs;
     };
