@@ -8,8 +8,8 @@
 //
 // These fail the release check:
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
-// - After a long outage, a short-lived series can lack its stale marker (`long-outage.property.test.ts`, seed 9044), or
-//   the result of a rule its first sample (seed 11259).
+// - After a long outage with an election, a result of a rule that comes and goes can lack one of its stale markers
+//   (`long-outage.property.test.ts`, seed 11259).
 // - After a failover, a query can find more than three series of a `topk(3, …)` rule (`live-failover.test.ts`, 5135).
 // - `paging.release.ts` kills both instances of Tandem while Kafka is away. In one run, the receiver was never told
 //   that one of its alerts had resolved.

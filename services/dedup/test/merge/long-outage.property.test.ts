@@ -16,7 +16,7 @@ setMaxListeners(0);
 const SHAPES = Object.values({ ...LASTING, ...CHANGING });
 
 /** With these seeds the standby is elected while its backlog is ahead, or a series ends while it still waits. */
-const RARE_SEEDS = [8193, 9047, 10_317, 10_398, 11_098];
+const RARE_SEEDS = [8193, 9044, 9047, 10_317, 10_398, 11_098];
 const SEEDS = [...RARE_SEEDS, ...Array.from({ length: testRuns(4) }, (_, n) => 1000 * testSeed() + n)];
 
 /** Returns a pair, and the time from which its elected replica misses two scrapes of each target, if it does. */

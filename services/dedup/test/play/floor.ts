@@ -33,7 +33,7 @@ export function floorViolations(
   }
   for (const sample of stored)
     runOf(sample).stored.push({ storedMs: millisecondsOf(sample.arrivedAt), ...pointOf(sample) });
-  const series = Array.from(all, ([name, { labels, ...run }]): SeriesRun => {
+  const paced = Array.from(all, ([name, { labels, ...run }]): SeriesRun => {
     const { __name__: metric = '', job, instance } = labels;
     const isCounter = /_(?:total|bucket|count|sum)$/u.test(metric);
     return {
@@ -45,6 +45,9 @@ export function floorViolations(
       ...run,
     };
   });
+  // A series with one sample on each replica shows no interval, but has that of its target's `up`.
+  const upIntervalsMs = new Map(paced.filter(({ isUp }) => isUp).map(({ target, intervalMs }) => [target, intervalMs]));
+  const series = paced.map((run) => ({ ...run, intervalMs: run.intervalMs || (upIntervalsMs.get(run.target) ?? 0) }));
   const slowestMs = Math.max(...series.map(({ intervalMs }) => intervalMs));
   const untilMs = millisecondsOf(requests.at(-1)?.at ?? 0) - UNDECIDED_MS - slowestMs;
   return judgeFloor({ series, untilMs }).map(floorText);
