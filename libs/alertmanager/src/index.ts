@@ -63,6 +63,12 @@ export {
 export { suppress, type Suppression, type Suppressors } from './notifications/suppress.ts';
 export { buildRoutes, groupOf, matchRoutes, type Route, type RouteSpec } from './routing/route.ts';
 export { type MutedBy, TimeIntervals } from './routing/time-intervals.ts';
+export {
+  type Acknowledgement,
+  acknowledgementOf,
+  acknowledgementSilence,
+  hasBegunAnew,
+} from './silences/acknowledgement.ts';
 export { SilenceTable } from './silences/silence-table.ts';
 export {
   checkSilence,

@@ -13,6 +13,15 @@ export interface Severity {
   readonly health: Health;
 }
 
+/** Somebody has taken an alert that fires. */
+export interface Acknowledgement {
+  readonly by: string;
+  readonly comment: string;
+  readonly endsAtMs: number;
+  /** Present while it may be known only to one instance. */
+  readonly warning?: string | undefined;
+}
+
 /** In a group, its labels and annotations are those that the group does not show. */
 export interface Alert {
   readonly fingerprint: string;
@@ -23,10 +32,33 @@ export interface Alert {
   readonly startsAtMs: number;
   readonly state: AlertState;
   readonly silencedBy: readonly string[];
+  /** It does not change the state, because the alert goes on firing. */
+  readonly acknowledgement: Acknowledgement | null;
   /** The names of the alerts that inhibit it, and of the time intervals that mute it. */
   readonly heldBy: readonly string[];
   /** The sender's `generatorURL`, which may be anything. */
   readonly source: string;
+}
+
+export interface AlertDetail extends Alert {
+  readonly severity: Severity;
+  /** Its group with the number of alerts that nobody has taken, if those are not just this one. */
+  readonly group: { readonly id: string; readonly free: number } | null;
+}
+
+/** An alert is named by its `fingerprint`, or by the `id` and `tenant` in the link of a rule's alert. */
+export type AlertChoice = Readonly<Partial<Record<'fingerprint' | 'id' | 'tenant', string>>>;
+
+/** Returns the parameters of a `generatorURL` that comes from one of Tandem's rules. */
+export function ruleQuestionOf(source: string): Readonly<Record<string, string>> | undefined {
+  const [, query] = source.split('/#/rules/why?');
+  if (query === undefined) return undefined;
+  const pairs = query.split('&').map((pair) => pair.replaceAll('+', ' ').split('=', 2));
+  try {
+    return Object.fromEntries(pairs.map(([name = '', value = '']) => [name, decodeURIComponent(value)]));
+  } catch {
+    return undefined;
+  }
 }
 
 export interface AlertGroup {
@@ -40,6 +72,8 @@ export interface AlertGroup {
   /** Matches the shared labels. */
   readonly filter: string;
   readonly total: number;
+  /** How many of its firing alerts nobody has taken, whatever the filter. */
+  readonly free: number;
   readonly alerts: readonly Alert[];
 }
 
@@ -147,6 +181,8 @@ export interface AlertsViews {
    * The group with the id `open` lists `rows` alerts.
    */
   readonly alerts: View<AlertList | null, Listing<AlertState | 'receiver' | 'open' | 'rows'>>;
+  /** The unresolved alert with a `fingerprint`, or with the `id` and `tenant` of a rule's link. Otherwise null. */
+  readonly alert: View<AlertDetail | null, AlertChoice>;
   /** The first `limit` (default 25) silences by `filter` and `state`, with the number of alerts that each matches. */
   readonly silences: View<SilenceList | null, Listing<'state'>>;
   /** The silence with an `id`. */
@@ -172,7 +208,9 @@ export interface SilenceDraft {
   /** Such as `2h`, from the start or from now, whichever is later. Empty keeps the end. */
   readonly duration: string;
   /** A user who has logged in cannot choose it. */
-  readonly createdBy: string;
+  readonly createdBy?: string;
+  /** It stands before the login, or else takes the place of `createdBy`. */
+  readonly name?: string;
   readonly comment: string;
 }
 
@@ -180,9 +218,23 @@ interface SilenceId {
   readonly id: string;
 }
 
-export interface AlertsActions {
+type AcknowledgementDraft = Readonly<Partial<Record<'fingerprint' | 'group' | 'name' | 'comment' | 'duration', string>>>;
+
+export interface AcknowledgementActions {
   /**
-   * Makes a silence, or changes the one with `id`, from `filter`, `startsAtMs`, `duration`, `createdBy` and `comment`.
+   * Takes the alert with `fingerprint`, or those of the `group` with that id which nobody has, with `name`, `comment`
+   * and `duration`.
+   */
+  readonly acknowledge: Action<AcknowledgementDraft, { readonly count: number }>;
+  /** Takes back the acknowledgement of the alert with `fingerprint`. */
+  readonly unacknowledge: Action<{ readonly fingerprint: string }, { readonly count: number }>;
+}
+
+export type AlertsActions = SilenceActions & AcknowledgementActions;
+
+export interface SilenceActions {
+  /**
+   * Makes a silence, or changes the one with `id`, from `filter`, `startsAtMs`, `duration`, `name` and `comment`.
    * `id` and `startsAtMs` may be null. Other matchers make a new silence, and end the old one.
    */
   readonly saveSilence: Action<SilenceDraft, SilenceId>;

@@ -1,5 +1,6 @@
 // The console's HTTP API. The browser and the server both compile against it.
 import type { AlertsActions, AlertsViews } from './alerts.ts';
+import type { HistoryViews } from './history.ts';
 import type { OverviewViews } from './overview.ts';
 import type { PairsActions, PairsViews } from './pairs.ts';
 import type { RulesViews } from './rules.ts';
@@ -12,6 +13,7 @@ export type Views = SessionViews &
   OverviewViews &
   PairsViews &
   AlertsViews &
+  HistoryViews &
   RulesViews &
   SavingsViews &
   WhyViews &

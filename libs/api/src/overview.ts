@@ -19,8 +19,19 @@ export interface FirstSteps {
   readonly replicaLabel: string;
 }
 
+export interface AlertCounts {
+  /** Those that are not silenced, inhibited or muted. The acknowledged ones are among them. */
+  readonly firing: number;
+  readonly silenced: number;
+  readonly acknowledged: number;
+  /** The most severe of the firing alerts that nobody has taken, with the first few of their names. */
+  readonly worst: { readonly health: Health; readonly count: number; readonly names: string } | null;
+  /** Whether a critical alert fires, even one that somebody has taken. */
+  readonly isCritical: boolean;
+}
+
 export interface Overview {
-  /** The worst health of all findings, and one sentence that says whether all is well. */
+  /** The worst health of all findings and firing alerts, and one sentence that says whether all is well. */
   readonly verdict: { readonly health: Health; readonly sentence: string };
   /** The worst come first. */
   readonly findings: readonly Finding[];
@@ -36,7 +47,7 @@ export interface Overview {
   /** Null without rules. The flow and `series` count what the rules select. */
   readonly rollup: { readonly series: number | null; readonly flow: Flow } | null;
   /** Null without an alerts service. */
-  readonly alerts: { readonly firing: number; readonly silenced: number } | null;
+  readonly alerts: AlertCounts | null;
   /** Null once a sender has been heard, and while no ingest runs. */
   readonly firstSteps: FirstSteps | null;
 }

@@ -208,6 +208,8 @@ export interface PairOrder extends PairName {
   /** Required for `failover` and `pin`. */
   readonly replica?: string;
   readonly why: string;
+  /** It is recorded before the login. */
+  readonly name?: string;
 }
 
 type Named<Name extends string> = Readonly<Record<Name, string | undefined>>;

@@ -12,6 +12,7 @@ export { type AlertsConfig } from './dispatch/routing.ts';
 export { inSlices } from './time/slices.ts';
 export { DISPATCHER_METRICS, IMPORT_METRICS, INTAKE_METRICS, SILENCE_METRICS } from './metrics/alerts.ts';
 export { CLUSTER_METRICS, CONFIGURATION_METRICS, HTTP_METRICS } from './metrics/instance.ts';
+export { HISTORY_METRICS } from './metrics/history.ts';
 export { NFLOG_METRICS } from './metrics/nflog.ts';
 export { createAlerts } from './service/alerts.ts';
 export { type AlertsInstance, type AlertsService, type AlertsSettings } from './service/options.ts';

@@ -4,7 +4,8 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 
 import { useAddress } from './live/address.ts';
 import { useIsConnectionLost, useView } from './live/hooks.ts';
-import { AlertsPage } from './pages/alerts/alerts-page.tsx';
+import { storage } from './live/storage.ts';
+import { AlertsPage, alertIn } from './pages/alerts/alerts-page.tsx';
 import { OverviewPage } from './pages/overview/overview-page.tsx';
 import { PairsPage } from './pages/pairs/pairs-page.tsx';
 import { RulesPage } from './pages/rules/rules-page.tsx';
@@ -24,20 +25,22 @@ const PAGES_BY_SCOPE: Readonly<Record<Scope, readonly PageEntry[]>> = {
   all: [
     { name: 'Overview', segments: [''], Content: OverviewPage },
     { name: 'HA pairs', segments: ['pairs'], Content: PairsPage },
-    { name: 'Alerts', segments: ['alerts', 'silences', 'notifications'], Content: AlertsPage },
+    { name: 'Alerts', segments: ['alerts', 'silences', 'notifications', 'history'], Content: AlertsPage },
     { name: 'Rules', segments: ['rules'], Content: RulesPage },
     { name: 'System', segments: ['system', 'status'], Content: SystemPage },
   ],
   alerts: [
-    { name: 'Alerts', segments: ['alerts', 'silences', 'notifications', ''], Content: AlertsPage },
+    { name: 'Alerts', segments: ['alerts', 'silences', 'notifications', 'history', ''], Content: AlertsPage },
     { name: 'Status', segments: ['status', 'system'], Content: AlertsStatusPage },
   ],
 };
 const PAGES = PAGES_BY_SCOPE[document.documentElement.dataset['scope'] as Scope];
 
 export function Shell(): JSX.Element {
-  const { path } = useAddress();
-  const current = PAGES.find(({ segments }) => segments.some((segment) => segment === (path[0] ?? '')));
+  const address = useAddress();
+  const { path } = address;
+  const section = alertIn(address) === undefined ? (path[0] ?? '') : 'alerts';
+  const current = PAGES.find(({ segments }) => segments.includes(section));
   const Content = current?.Content ?? NotFound;
   const { user, maySteer } = useView('session', {}).result ?? {};
   const main = useFocusOnNavigation(path.join('/'));
@@ -127,15 +130,6 @@ function ThemeButton(): JSX.Element {
       Theme: {theme}
     </button>
   );
-}
-
-/** A browser that blocks site data throws on access. */
-function storage(): Storage | undefined {
-  try {
-    return localStorage;
-  } catch {
-    return undefined;
-  }
 }
 
 function NotFound(): JSX.Element {

@@ -155,6 +155,40 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
       'with a JSON string for an invalid parameter, and 503 while the log is unavailable.',
   },
   {
+    method: 'POST',
+    path: '/api/v2/tandem/acknowledgements',
+    by: 'alerts',
+    answer:
+      '[Acknowledges](../alerts/on-call.md#the-api) the firing alerts that the lists `fingerprint`, `filter` and ' +
+      '`group` choose, with `by`, `comment` and `duration`. Returns the acknowledgements, or 404 if no such alert fires.',
+  },
+  {
+    method: 'GET',
+    path: '/api/v2/tandem/acknowledgements',
+    by: 'alerts',
+    answer: 'Lists the acknowledgements that hold, or those that `fingerprint`, `filter` and `group` choose.',
+  },
+  {
+    method: 'DELETE',
+    path: '/api/v2/tandem/acknowledgements',
+    by: 'alerts',
+    answer: 'Takes back and returns those that `fingerprint`, `filter` and `group` choose. Returns 404 if there are none.',
+  },
+  {
+    method: 'GET',
+    path: '/api/v2/tandem/history',
+    by: 'alerts',
+    answer:
+      'Returns the [episodes](../alerts/on-call.md#the-api) of the last 90 days, latest first, by `filter`, ' +
+      '`fingerprint`, `since`, `until`, `limit` (default 100, maximum 1000) and `cursor`.',
+  },
+  {
+    method: 'GET',
+    path: '/api/v2/tandem/history/noisiest',
+    by: 'alerts',
+    answer: 'Ranks alert names by their episodes in the last week, or by `filter`, `since`, `until` and `limit`.',
+  },
+  {
     method: 'GET',
     path: '/',
     by: 'alerts, console',

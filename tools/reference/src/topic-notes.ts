@@ -181,6 +181,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   notifications: {
     records: [
       record('decision', INTEGRATION, 'notification-decision', 'The outcome of a group’s flush, with its reasons'),
+      record('episode', 'alerts cluster/fingerprint', 'episode', 'News about one episode of an alert, for the history'),
     ],
     remarks:
       'A decision for all integrations has the key group key:receiver. A repeated decision is written once every 4 ' +

@@ -25,8 +25,10 @@ export interface FlushedAlert extends Alert {
   readonly resolved: boolean;
   /** Whether the alert, or the one that inhibited it, has expired while Tandem may have missed its next post. */
   readonly isInDoubt?: boolean;
-  /** When it was posted anew after an expiry that no receiver was told of, in Unix ms. */
+  /** When it was posted anew after an end that receivers may not have been told of, in Unix ms. */
   readonly beganAgainAtMs?: number;
+  /** Whether it fires and somebody has taken it. */
+  readonly isAcknowledged?: boolean;
 }
 
 interface OpenGroup extends Group {

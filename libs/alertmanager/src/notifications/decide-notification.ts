@@ -30,6 +30,8 @@ export type SkipReason =
   | 'nothing firing'
   /** The target already knows that all alerts are resolved. */
   | 'already resolved'
+  /** Somebody has taken every alert that fires. */
+  | 'acknowledged'
   /** The last notification is still accurate, and the repeat interval has not elapsed. */
   | 'unchanged';
 

@@ -1,4 +1,6 @@
 import type { LabelSet } from '../labels/label-set.ts';
+import { AcknowledgementIndex } from './acknowledgement-index.ts';
+import { acknowledgementOf } from './acknowledgement.ts';
 import { SilenceIndex } from './silence-index.ts';
 import { newerSilence, type Silence, silenceMatches, silenceRetainedUntilMs, silenceState } from './silence.ts';
 
@@ -22,6 +24,8 @@ const MAX_INCREMENTAL = 8;
  * changed since, only those are tested.
  */
 export class SilenceTable {
+  /** These silences match no alert here, because they hold back less than the others. */
+  readonly acknowledgements = new AcknowledgementIndex();
   readonly #byId = new Map<string, Entry>();
   readonly #index = new SilenceIndex();
   /** Entries in version order, including some that have been replaced or deleted. */
@@ -38,8 +42,10 @@ export class SilenceTable {
   put(silence: Silence): boolean {
     const existing = this.#byId.get(silence.id)?.silence;
     if (newerSilence(existing, silence) === existing) return false;
-    if (existing !== undefined) this.#index.delete(existing);
-    this.#index.put(silence);
+    if (existing !== undefined) this.#unindex(existing);
+    const acknowledgement = acknowledgementOf(silence);
+    if (acknowledgement === undefined) this.#index.put(silence);
+    else this.acknowledgements.add(acknowledgement);
     this.#version += 1;
     const entry = { silence, version: this.#version };
     this.#byId.set(silence.id, entry);
@@ -55,8 +61,13 @@ export class SilenceTable {
 
   delete(id: string): void {
     const existing = this.get(id);
-    if (existing !== undefined) this.#index.delete(existing);
+    if (existing !== undefined) this.#unindex(existing);
     this.#byId.delete(id);
+  }
+
+  #unindex(silence: Silence): void {
+    if (this.acknowledgements.has(silence.id)) this.acknowledgements.delete(silence.id);
+    else this.#index.delete(silence);
   }
 
   *values(): IterableIterator<Silence> {
@@ -124,7 +135,7 @@ export class SilenceTable {
   #update(cached: CachedMatches, labels: LabelSet): readonly string[] {
     const ids = new Set(cached.ids.filter((id) => this.#byId.has(id)));
     for (const silence of this.#since(cached.version)) {
-      if (silenceMatches(silence, labels)) ids.add(silence.id);
+      if (!this.acknowledgements.has(silence.id) && silenceMatches(silence, labels)) ids.add(silence.id);
       else ids.delete(silence.id);
     }
     return [...ids];

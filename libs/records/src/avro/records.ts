@@ -103,6 +103,9 @@ export const notificationDecisionRecord = new KindRecord<schemas.NotificationDec
   schemas.NOTIFICATION_DECISION,
 );
 
+/** The history of alerts, in `notifications`. */
+export const episodeRecord = new KindRecord<schemas.Episode>('episode', schemas.EPISODE);
+
 /** The last recorded evaluation of each rule group, in `rollups`. */
 export const rollupProgressRecord = new KindRecord<schemas.RollupProgress>('progress', schemas.ROLLUP_PROGRESS);
 

@@ -519,6 +519,32 @@ export const ELECTION = stored('Election', '2f26ce4dbe6843fb', {
 });
 
 /**
+ * News about one episode of an alert. Readers join the records of an episode. Topic notifications, key alerts
+ * cluster/fingerprint.
+ */
+export interface Episode extends TypeOf<typeof EPISODE> {}
+export const EPISODE = stored('Episode', '111b3aa6728e4f3a', {
+  /** Labels of the alert. */
+  labels: map(string),
+  /** Its annotation summary, truncated. */
+  summary: string,
+  /** Start of the episode, Unix ms. */
+  startsAtMs: long,
+  /** End of the episode, Unix ms, or null while it fires. */
+  endsAtMs: nullable(long),
+  /** Time of the post or expiry that this record is based on, Unix ms. The latest record decides the end. */
+  seenAtMs: long,
+  /** What has happened since the writer's last record of this episode. */
+  facts: array(
+    record('EpisodeFact', {
+      kind: string,
+      who: string,
+      comment: string,
+    }),
+  ),
+});
+
+/**
  * Stands in for the clusters that a partition has forgotten after a long vacancy. Topic clusters (compacted;
  * header kind: forgotten), key //forgotten, or //forgotten/heartbeats for spread clusters.
  */

@@ -1,6 +1,7 @@
 import { countValues, type JsonBody, readJson } from '@tandem/go/json';
 import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 
+import { deleteAcknowledgements, getAcknowledgements, postAcknowledgements } from './acknowledgements.ts';
 import type { Operation, OperationContext } from './backend.ts';
 import { type CorsPolicy, preflight, withApiHeaders } from './cors.ts';
 import { getAlerts, getGroups } from './get-alerts.ts';
@@ -25,6 +26,7 @@ const OPERATIONS: Partial<Record<string, Partial<Record<string, Operation>>>> = 
   '/alerts/groups': { GET: getGroups },
   '/silences': { GET: getSilences, POST: postSilence },
   [SILENCE_TEMPLATE]: { GET: getSilence, DELETE: deleteSilence },
+  '/tandem/acknowledgements': { GET: getAcknowledgements, POST: postAcknowledgements, DELETE: deleteAcknowledgements },
 };
 
 /** Routes requests to the operations of API v2, and rejects invalid ones the way go-openapi does. */

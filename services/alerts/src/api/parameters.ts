@@ -8,6 +8,7 @@ import {
   success,
 } from '@tandem/alertmanager';
 import { allOf } from '@tandem/go/outcome';
+import { parseTime } from '@tandem/runtime/config/point-in-time';
 
 /** go-openapi reads every other value as false and rejects none. */
 const YES: ReadonlySet<string> = new Set(['true', '1', 'yes', 'ok', 'y', 'on', 'selected', 'checked', 't', 'enabled']);
@@ -30,4 +31,27 @@ export function parseReceiverName(pattern: string): Outcome<((name: string) => b
   const compiled = compileAnchored(pattern);
   if (!compiled.ok) return failure(`failed to parse receiver param: ${compiled.error}`);
   return success((name) => compiled.value.testExact(name));
+}
+
+/** Tandem's own routes refuse a parameter that they do not know. Returns the problem, if there is one. */
+export function unknownParameter(query: URLSearchParams, known: readonly string[]): string | undefined {
+  const unknown = [...query.keys()].find((name) => !known.includes(name));
+  return unknown === undefined ? undefined : `unknown parameter "${unknown}": expected ${known.join(', ')}`;
+}
+
+export function parseTimeParameter(query: URLSearchParams, name: string): Outcome<number | undefined> {
+  const text = query.get(name);
+  if (text === null || text === '') return success(undefined);
+  const timeMs = parseTime(text);
+  return timeMs === undefined ? failure(`bad ${name} "${text}": expected RFC 3339 or Unix seconds`) : success(timeMs);
+}
+
+const DEFAULT_LIMIT = 100;
+const MAX_LIMIT = 1000;
+
+export function parseLimit(query: URLSearchParams): Outcome<number> {
+  const text = query.get('limit') ?? String(DEFAULT_LIMIT);
+  const limit = Number(text);
+  if (/^\d+$/u.test(text) && limit >= 1 && limit <= MAX_LIMIT) return success(limit);
+  return failure(`bad limit "${text}": expected a whole number from 1 to ${MAX_LIMIT}`);
 }

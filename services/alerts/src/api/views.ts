@@ -1,5 +1,7 @@
 // The parts of the API's responses that the console reads.
 
+import type { EpisodeFact, EpisodeState, NoisyName } from '@tandem/api/history';
+
 export interface AlertView {
   readonly fingerprint: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -48,4 +50,46 @@ export interface StatusView {
   readonly config: { readonly original: string };
   readonly uptime: string;
   readonly versionInfo: Readonly<Record<string, string>>;
+}
+
+export interface AcknowledgementView {
+  readonly silenceID: string;
+  readonly fingerprint: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly by: string;
+  readonly comment: string;
+  readonly startsAt: string;
+  readonly endsAt: string;
+  readonly warning?: string | undefined;
+}
+
+export interface EpisodeView {
+  readonly fingerprint: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly summary: string;
+  readonly state: EpisodeState;
+  readonly startsAt: string;
+  /** Null while it fires. If its end is unknown, this is when it was last seen. */
+  readonly endsAt: string | null;
+  /** More than 1 if the alert flapped, and this stands for several episodes. */
+  readonly count: number;
+  readonly facts: readonly EpisodeFact[];
+}
+
+/** What every answer about the history says about itself. */
+export interface HistoryView {
+  /** False while the history is still being read from the log. */
+  readonly complete: boolean;
+  /** The first few alert names that have lost episodes to a limit. */
+  readonly trimmed: readonly string[];
+}
+
+export interface EpisodesView extends HistoryView {
+  readonly episodes: readonly EpisodeView[];
+  readonly nextCursor: string | null;
+}
+
+export interface NoisiestView extends HistoryView {
+  readonly names: readonly NoisyName[];
+  readonly total: number;
 }

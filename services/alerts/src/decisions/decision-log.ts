@@ -1,6 +1,8 @@
 import { notificationDecisionRecord } from '@tandem/records';
+import type { Metrics } from '@tandem/runtime/telemetry';
 
 import type { AlertsObserver, TargetFlush } from '../dispatch/observer.ts';
+import { AppendQueue, type AppendQueueOptions } from '../log/append-queue.ts';
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
 import {
   AttemptHistory,
@@ -10,10 +12,12 @@ import {
   type DraftDecision,
   recordedAlerts,
 } from './build-decision.ts';
-import { DecisionQueue, type DecisionQueueOptions } from './decision-queue.ts';
 import { decisionKey, RepeatDetector } from './repeats.ts';
 
-export interface DecisionLogOptions extends Decider, DecisionQueueOptions {
+export interface DecisionLogOptions extends Decider, Omit<AppendQueueOptions, 'counts' | 'maxQueued'> {
+  readonly metrics: Metrics;
+  /** Maximum number of queued decisions. Defaults to 10,000. */
+  readonly maxQueued?: number;
   /** A unique ID for this run of the instance. */
   readonly writer: string;
 }
@@ -28,7 +32,7 @@ export class DecisionLog {
   /** Pass this to the service as one of its observers. */
   readonly observer: AlertsObserver;
   readonly #options: DecisionLogOptions;
-  readonly #queue: DecisionQueue;
+  readonly #queue: AppendQueue;
   readonly #repeats = new RepeatDetector();
   readonly #histories = new WeakMap<TargetFlush, AttemptHistory>();
   readonly #counts;
@@ -37,7 +41,10 @@ export class DecisionLog {
   constructor(options: DecisionLogOptions) {
     this.#options = options;
     this.#counts = options.metrics.instruments(NFLOG_METRICS);
-    this.#queue = new DecisionQueue(options);
+    const { maxQueued = 10_000 } = options;
+    this.#queue = new AppendQueue({ ...options, counts: this.#counts, maxQueued });
+    this.#counts.queueCapacity.set(maxQueued);
+    options.metrics.beforeRender(() => this.#counts.queued.set(this.queued));
     this.observer = {
       attempt: (flush, outcome, attempt, durationMs) => {
         this.#history(flush).add(outcome, attempt, options.clock.now(), durationMs);

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { LogRecord, RecordReader } from '@tandem/log';
 import { TopicFollower } from '@tandem/log/follow';
-import { decodeDecisionOutline, type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
+import { decodeDecisionOutline, episodeRecord, type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 import type { Supervisor } from '@tandem/runtime/lifecycle';
 import type { Metrics } from '@tandem/runtime/telemetry';
 import type { Clock } from '@tandem/runtime/time';
@@ -112,6 +112,7 @@ export class DecisionTopic {
   }
 
   #apply(record: LogRecord, partition: number): void {
+    if (episodeRecord.is(record.headers)) return;
     const decoded = decodeDecisionOutline(record);
     if (!decoded.ok) this.#counts.unreadable.inc();
     else if (decoded.value.cluster === this.#options.cluster) {

@@ -98,6 +98,8 @@ function skipped({ reason, lastToldAtMs, repeatIntervalMs }: NotificationDecisio
       const again = lastToldAtMs === null ? '' : `, and repeats after ${formatTime(lastToldAtMs + repeatIntervalMs)}`;
       return `the same notification was sent${when}${again}`;
     }
+    case 'acknowledged':
+      return `every alert that fires is acknowledged${when === '' ? '' : `; the last notification was sent${when}`}`;
     case 'already resolved':
       return `the resolved notification was already sent${when}`;
     case 'nothing firing':

@@ -1,10 +1,10 @@
 import { Buffer } from 'node:buffer';
 
 import { failure, type MatcherMode, type Outcome, patternSizeProblem, success } from '@tandem/alertmanager';
-import { parseTime } from '@tandem/runtime/config/point-in-time';
 import type { HttpRequest, HttpResponse, Route } from '@tandem/runtime/server';
 
 import { type CorsPolicy, withApiHeaders } from '../api/cors.ts';
+import { parseLimit, parseTimeParameter, unknownParameter } from '../api/parameters.ts';
 import { parseDecisionFilter } from './decision-filter.ts';
 import type { DecisionQuery, DecisionTopic, FoundDecisions } from './decision-topic.ts';
 import { decisionJson, formatTime } from './format-decision.ts';
@@ -21,9 +21,7 @@ interface NotificationRoutesOptions {
 
 /** Relative to the route prefix. */
 const PATH = '/api/v2/tandem/notifications';
-const DEFAULT_LIMIT = 100;
-const MAX_LIMIT = 1000;
-const PARAMETERS: ReadonlySet<string> = new Set([
+const PARAMETERS = [
   'receiver',
   'group',
   'filter',
@@ -33,7 +31,7 @@ const PARAMETERS: ReadonlySet<string> = new Set([
   'until',
   'limit',
   'cursor',
-]);
+];
 
 /** `GET /api/v2/tandem/notifications` lists decisions, newest first. Errors are JSON strings, as in API v2. */
 export function notificationRoutes(options: NotificationRoutesOptions): readonly Route[] {
@@ -65,8 +63,8 @@ function answer(status: number, body: unknown): HttpResponse {
 }
 
 function parseQuery(query: URLSearchParams, mode: MatcherMode): Outcome<DecisionQuery> {
-  const unknown = [...query.keys()].find((name) => !PARAMETERS.has(name));
-  if (unknown !== undefined) return failure(`unknown parameter "${unknown}": expected ${[...PARAMETERS].join(', ')}`);
+  const unknown = unknownParameter(query, PARAMETERS);
+  if (unknown !== undefined) return failure(unknown);
   const since = parseTimeParameter(query, 'since');
   if (!since.ok) return since;
   const until = parseTimeParameter(query, 'until');
@@ -88,19 +86,10 @@ function parseQuery(query: URLSearchParams, mode: MatcherMode): Outcome<Decision
   return page.ok ? success({ filter: filter.value, ...page.value }) : page;
 }
 
-function parseTimeParameter(query: URLSearchParams, name: string): Outcome<number | undefined> {
-  const text = query.get(name);
-  if (text === null || text === '') return success(undefined);
-  const timeMs = parseTime(text);
-  return timeMs === undefined ? failure(`bad ${name} "${text}": expected RFC 3339 or Unix seconds`) : success(timeMs);
-}
-
 function parsePage(query: URLSearchParams): Outcome<Pick<DecisionQuery, 'limit' | 'after'>> {
-  const text = query.get('limit') ?? String(DEFAULT_LIMIT);
-  const limit = Number(text);
-  if (!/^\d+$/u.test(text) || limit < 1 || limit > MAX_LIMIT) {
-    return failure(`bad limit "${text}": expected a whole number from 1 to ${MAX_LIMIT}`);
-  }
+  const parsed = parseLimit(query);
+  if (!parsed.ok) return parsed;
+  const limit = parsed.value;
   const cursor = query.get('cursor');
   if (cursor === null || cursor === '') return success({ limit });
   const after = decodeCursor(cursor);

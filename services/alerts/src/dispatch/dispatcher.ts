@@ -296,8 +296,9 @@ export class Dispatcher {
     observer.suppressed(group, suppression, { tickMs, integrations: integrations.length });
 
     if (suppression.alerts.length > 0 && integrations.length > 0) {
-      const isSilenced = ({ fingerprint, labels }: FlushedAlert): boolean =>
-        silences.silencedBy(fingerprint, labels, clock.now()).length > 0;
+      const isSilenced = (alert: FlushedAlert): boolean =>
+        silences.silencedBy(alert.fingerprint, alert.labels, clock.now()).length > 0 ||
+        (alert.isAcknowledged !== true && this.#isAcknowledged(alert));
       const routeLabels = (): LabelSet => routeLabelsOf(this.#routing, group, clock.now());
       const lastReads = new Map<Integration, readonly FlushedAlert[]>();
       const read = ({ integration }: TargetFlush): Suppression => {
@@ -354,7 +355,7 @@ export class Dispatcher {
   /** Returns a group's alerts as of now. One that has expired while its sender could not be heard is not resolved. */
   #alertsOf({ id }: Group, doubted: Set<string>): readonly FlushedAlert[] {
     const { clock, hearing, state } = this.#context;
-    return this.#routing.groups.alertsAt(id, clock.now()).map((alert) => {
+    const alerts = this.#routing.groups.alertsAt(id, clock.now()).map((alert) => {
       const sender = state.senders.of(alert.fingerprint);
       const isInDoubt = alert.resolved && hearing.mayHaveMissed(alert, sender);
       if (isInDoubt) doubted.add(alert.fingerprint);
@@ -363,6 +364,19 @@ export class Dispatcher {
       const { beganAgainAtMs } = sender;
       return beganAgainAtMs === undefined ? alert : { ...alert, beganAgainAtMs };
     });
+    return alerts.map((alert) => this.#withAcknowledgements(alert));
+  }
+
+  /** A recurrence of an acknowledged alert pages even if its end and its new start fall between two ticks. */
+  #withAcknowledgements(alert: FlushedAlert): FlushedAlert {
+    if (this.#isAcknowledged(alert)) return { ...alert, isAcknowledged: true };
+    const endedAtMs = this.#context.silences.acknowledgements.earlierEndMs(alert.fingerprint, alert);
+    return endedAtMs > (alert.beganAgainAtMs ?? 0) ? { ...alert, beganAgainAtMs: endedAtMs } : alert;
+  }
+
+  #isAcknowledged(alert: FlushedAlert): boolean {
+    const { clock, silences } = this.#context;
+    return !alert.resolved && silences.acknowledgements.of(alert.fingerprint, alert, clock.now()).length > 0;
   }
 
   /** An alert was inhibited when it was last heard of. That the copy of its source expires first is no news. */

@@ -22,7 +22,7 @@ export interface NotifyContext extends ClaimContext {
   readonly random: () => number;
   /** Returns the group's current alerts after inhibition, time intervals and silences. */
   readonly read: (flush: TargetFlush) => Suppression;
-  /** Checks whether a silence applies to an alert now. */
+  /** Checks whether a silence applies to an alert now, or somebody has acknowledged it since it was read. */
   readonly isSilenced: (alert: FlushedAlert) => boolean;
   /** Brings both up to date with the silences that were made during a wait. */
   readonly matchSilences: () => Promise<void>;

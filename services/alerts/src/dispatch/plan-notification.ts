@@ -40,12 +40,13 @@ export function planNotification(
 ): PlannedNotification | NothingDue {
   const { entry: last, isUncertain, nowMs } = knowledge;
   if (suppression.alerts.length === 0) return { kind: 'suppressed', suppression };
-  // An alert in doubt stays as the receiver knows it. It causes no reminder, which would keep a dead man's switch alive.
-  const alerts = suppression.alerts.filter(
-    ({ isInDoubt, labels }) => !isInDoubt || last?.firing.has(alertHash(labels)),
-  );
-  if (alerts.every(({ isInDoubt }) => isInDoubt)) return { kind: 'skipped', reason: 'unchanged' };
-  const entry = trustedEntry(alerts, knowledge);
+  const alerts = suppression.alerts.filter((alert) => !isQuiet(alert) || last?.firing.has(alertHash(alert.labels)));
+  const isTaken =
+    suppression.alerts.some(({ isAcknowledged }) => isAcknowledged) &&
+    alerts.every((alert) => alert.resolved || isQuiet(alert));
+  if (alerts.every(isQuiet)) return { kind: 'skipped', reason: isTaken ? 'acknowledged' : 'unchanged' };
+  // Without reminders the entry expires, although the receiver still knows what it says.
+  const entry = isTaken ? last : trustedEntry(alerts, knowledge);
   const decision = decideNotification(entry, {
     ...hashAlerts(alerts),
     sendResolved: integration.sendResolved,
@@ -55,9 +56,18 @@ export function planNotification(
     isUncertain,
   });
   if (!decision.send) return { kind: 'skipped', reason: decision.reason };
+  if (isTaken && decision.reason === 'repeat interval elapsed') return { kind: 'skipped', reason: 'acknowledged' };
   const isFirst = decision.reason === 'first notification';
   const receiverData = isFirst || entry === undefined ? new Map() : entry.receiverData;
   return { kind: 'due', reason: decision.reason, alerts, receiverData, lastNotifiedMs: last?.timestampMs ?? 0 };
+}
+
+/**
+ * Such an alert stays as the receiver knows it, and causes no reminder. For one in doubt, a reminder would keep a dead
+ * man's switch alive.
+ */
+function isQuiet({ isInDoubt = false, isAcknowledged = false }: FlushedAlert): boolean {
+  return isInDoubt || isAcknowledged;
 }
 
 function trustedEntry(

@@ -14,6 +14,7 @@ import { measuredNotificationLog } from '../nflog/notification-log.ts';
 import { withLogTimeout } from '../time/log-timeout.ts';
 import { sharedAbortController } from '../time/shared-abort.ts';
 import { serviceBackend } from './api-backend.ts';
+import { endAcknowledgements } from './end-acknowledgements.ts';
 import { registerGauges } from './gauges.ts';
 import { createIntake, type Intake } from './intake.ts';
 import { type AlertsOptions, type AlertsService, DEFAULT_HEARTBEAT_MS } from './options.ts';
@@ -94,6 +95,10 @@ class Alerts implements AlertsService {
     const { alertsGcIntervalMs, maintenanceIntervalMs } = this.#options.settings;
     void this.#every('alerts collection', alertsGcIntervalMs, () => this.#collectAlerts());
     void this.#every('alerts maintenance', maintenanceIntervalMs, () => this.#maintain());
+  }
+
+  hasAlert(fingerprint: string): boolean {
+    return this.#stores.state.alerts.get(fingerprint) !== undefined;
   }
 
   reload(config: AlertsConfig): void {
@@ -237,7 +242,7 @@ class Alerts implements AlertsService {
       this.#dispatcher?.updateTimers(changes);
     }
     if (state.outbox.size > 0) await writer.flush();
-    if (this.#isLoaded) await silences.share();
+    if (this.#isLoaded) await Promise.all([silences.share(), endAcknowledgements(this.#stores)]);
   }
 
   async #collectAlerts(): Promise<void> {
@@ -299,7 +304,8 @@ class Alerts implements AlertsService {
 }
 
 function dispatchContext(options: AlertsOptions, stores: Stores): DispatchContext {
-  const { settings, observers, instance, random, newId, logger, metrics } = options;
+  const observers = [...options.observers, stores.recorder.observer];
+  const { settings, instance, random, newId, logger, metrics } = options;
   const { clock, nflog, membership, hearing, silences, state, writer, alertsTopic } = stores;
   const { failedFlushes } = metrics.instruments(DISPATCHER_METRICS);
   const { resolutionsDropped } = metrics.instruments(NFLOG_METRICS);

@@ -31,11 +31,15 @@ export function serviceBackend(options: AlertsOptions, stores: Stores, running: 
     putAlerts: intake.putAlerts,
     alerts: (matchers = []) => state.alerts.candidates(matchers),
     groups: () => routing().groups.values(),
-    suppressionOf: ({ labels }) => {
+    suppressionOf: (alert) => {
+      const { labels } = alert;
       const nowMs = clock.now();
+      const fingerprint = fingerprintOf(labels);
+      const ids = silences.table.silencedBy(fingerprint, labels, nowMs);
+      const taken = silences.table.acknowledgements.of(fingerprint, alert, nowMs);
       const source = routing().inhibitor.inhibitedBy(labels, nowMs)?.source;
       return {
-        silencedBy: silences.table.silencedBy(fingerprintOf(labels), labels, nowMs),
+        silencedBy: taken.length === 0 ? ids : [...ids, ...taken.map(({ silence }) => silence.id)].toSorted(),
         inhibitedBy: source === undefined ? [] : [source],
       };
     },

@@ -8,6 +8,7 @@ import type { Clock } from '@tandem/runtime/time';
 import type { ApiBackend } from '../api/backend.ts';
 import type { AlertsObserver } from '../dispatch/observer.ts';
 import type { AlertsConfig } from '../dispatch/routing.ts';
+import type { WriteEpisode } from '../history/episode-recorder.ts';
 import type { LocalCopy } from '../import/local-copy.ts';
 import type { ImportTopics } from '../import/snapshot-import.ts';
 
@@ -84,6 +85,8 @@ export interface AlertsOptions extends AlertsConfig {
   readonly budget?: MemoryBudget | undefined;
   readonly localCopy?: LocalCopy | undefined;
   readonly observers: readonly AlertsObserver[];
+  /** Takes the records of the history. Without it, there is none. */
+  readonly writeEpisode?: WriteEpisode | undefined;
   /** Imports external state. It is called after the log has been loaded and before the first flush. */
   readonly importInto?: (topics: ImportTopics) => Promise<void>;
   readonly logger: Logger;
@@ -101,6 +104,8 @@ export interface AlertsService extends Component {
   readonly backend: ApiBackend;
   /** Log time, which is the local clock corrected by its offset from the log's clock. */
   readonly clock: Clock;
+  /** Whether an alert is known, even if it has resolved. */
+  hasAlert(fingerprint: string): boolean;
   /** Activates a new configuration. Groups whose routes are unchanged keep their timers. */
   reload(config: AlertsConfig): void;
   /** Replaces {@link AlertsSettings.dropBeside}. */

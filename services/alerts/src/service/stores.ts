@@ -1,4 +1,4 @@
-import { type ConditionalLabelDrop, formatMatchers, type Silence } from '@tandem/alertmanager';
+import { acknowledgementOf, type ConditionalLabelDrop, formatMatchers, type Silence } from '@tandem/alertmanager';
 import { describeError } from '@tandem/runtime/errors';
 import { Supervisor } from '@tandem/runtime/lifecycle';
 import { MemoryBudget, OverBudgetReport } from '@tandem/runtime/memory';
@@ -6,6 +6,7 @@ import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 
 import type { Dispatcher } from '../dispatch/dispatcher.ts';
 import type { Routing } from '../dispatch/routing.ts';
+import { EpisodeRecorder } from '../history/episode-recorder.ts';
 import type { SnapshotFile } from '../import/snapshot-directory.ts';
 import { FollowedTopic, type TopicOptions } from '../log/followed-topic.ts';
 import { Hearing } from '../members/hearing.ts';
@@ -40,6 +41,7 @@ export interface Stores {
   readonly hearing: Hearing;
   readonly silences: SilenceTopic;
   readonly nflog: NotificationTopic;
+  readonly recorder: EpisodeRecorder;
   readonly savers: Readonly<Record<SnapshotFile, Saver>>;
 }
 
@@ -132,6 +134,8 @@ export function createStores(
           'a change of a silence holds only on this instance until the log is back',
         );
       }
+      const taken = acknowledgementOf(silence);
+      if (taken !== undefined) recorder.acknowledged(taken.fingerprint);
       if (settings.logSilences) logSilence(logger, change, silence);
     },
   });
@@ -141,7 +145,17 @@ export function createStores(
     report: new OverBudgetReport(options.metrics, logger),
     onRefused: () => dropped.inc({ reason: 'memory' }),
   });
-  state.onForgotten = (fingerprint) => room.release(fingerprint);
+  const recorder: EpisodeRecorder = new EpisodeRecorder({
+    write: options.writeEpisode ?? (() => true),
+    clock,
+    silences: silences.table,
+    alertOf: (fingerprint) => state.alerts.get(fingerprint),
+  });
+  state.onReceived = (...version) => recorder.received(...version);
+  state.onForgotten = (fingerprint) => {
+    room.release(fingerprint);
+    recorder.forget(fingerprint);
+  };
   const codec = new ReadBackCodec(cluster, name);
   const startedAtMs = options.clock.now();
   const alertsTopic = new FollowedTopic(on(topics.alerts), (key, record) => {
@@ -192,7 +206,7 @@ export function createStores(
     },
   });
 
-  return { clock, supervisor, state, room, alertsTopic, writer, membership, hearing, silences, nflog, savers };
+  return { clock, supervisor, state, room, alertsTopic, writer, membership, hearing, silences, nflog, recorder, savers };
 }
 
 /** Logs a silence change with Alertmanager's message and field names, so that existing log searches work. */

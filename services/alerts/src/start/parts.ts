@@ -17,6 +17,9 @@ import { DecisionTopic } from '../decisions/decision-topic.ts';
 import { notificationRoutes } from '../decisions/notification-routes.ts';
 import { NotificationMetrics } from '../dispatch/notification-metrics.ts';
 import type { AlertsObserver } from '../dispatch/observer.ts';
+import type { WriteEpisode } from '../history/episode-recorder.ts';
+import { historyRoutes } from '../history/history-routes.ts';
+import { HistoryTopic } from '../history/history-topic.ts';
 import { claimFolder } from '../import/folder-claim.ts';
 import { type LocalCopy, openLocalCopy } from '../import/local-copy.ts';
 import { prepareSnapshotImport, type SnapshotImport } from '../import/snapshot-import.ts';
@@ -98,10 +101,11 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
   const notifications = new NotificationMetrics(metrics, options.receiverNameInMetrics);
   const configuration = createActiveConfig(options, notifications);
   const decisions = createDecisions(options);
+  const history = createHistory(options);
   const service = createService(
     options,
     configuration,
-    defined({ observers: [decisions.log.observer, notifications], importInto, localCopy }),
+    defined({ observers: [decisions.log.observer, notifications], writeEpisode: history.write, importInto, localCopy }),
   );
   setBuildInfo(options);
   const { routePrefix, cors } = web;
@@ -110,11 +114,20 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
     dependencies: [
       onStop('folder', release),
       ...decisions.components,
+      history,
       onStop('receivers', () => configuration.close()),
     ],
     service,
     routes: [
       ...notificationRoutes({ decisions: decisions.topic, routePrefix, cors, matcherMode }),
+      ...historyRoutes({
+        history,
+        hasAlert: (fingerprint) => service.hasAlert(fingerprint),
+        now: () => service.clock.now(),
+        routePrefix,
+        cors,
+        matcherMode,
+      }),
       ...apiRoutes({
         ...web,
         backend: service.backend,
@@ -182,11 +195,24 @@ function createDecisions({ log, topicPrefix, settings, instance, logger, metrics
   return { log: decisionLog, topic: decisionTopic, components };
 }
 
+function createHistory({ log, topicPrefix, settings, logger, metrics }: AlertsPartsOptions): HistoryTopic {
+  return new HistoryTopic({
+    log,
+    topic: topicName(topicPrefix, 'notifications'),
+    cluster: settings.cluster,
+    budgetBytes: processBudget().fullBytes,
+    clock: WALL_CLOCK,
+    metrics,
+    logger: throttleLogger(logger.child({ component: 'history' })),
+  });
+}
+
 function createService(
   options: AlertsPartsOptions,
   configuration: ActiveAlertsConfig,
   hooks: {
     readonly observers: readonly AlertsObserver[];
+    readonly writeEpisode: WriteEpisode;
     readonly importInto?: SnapshotImport;
     readonly localCopy: LocalCopy;
   },

@@ -53,6 +53,8 @@ export class AlertsState {
   readonly limit: AlertnameLimit;
   /** Learns of each alert that has left the table. */
   onForgotten: ((fingerprint: string) => void) | undefined;
+  /** Learns of each version of an alert, once there are groups. */
+  onReceived: ((fingerprint: string, before: Alert | undefined, alert: Alert) => void) | undefined;
   readonly #instance: string;
   readonly #silences: SilenceTable;
   /**
@@ -261,6 +263,7 @@ export class AlertsState {
     this.senders.merged(fingerprint, alert, isSameEpisode);
     const grouping = this.#grouping;
     if (grouping === undefined) return [];
+    this.onReceived?.(fingerprint, before, alert);
     grouping.inhibitor.put(fingerprint, alert);
     // Another copy of a resolution must not bring the alert back to a group that has reported it.
     const wasResolved = isSameEpisode && isResolved(before, atMs);

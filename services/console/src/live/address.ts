@@ -57,3 +57,8 @@ function decode(segment: string): string {
     return segment;
   }
 }
+
+/** The console of `tandem alerts` has no pages about rules. */
+export function hasRulePages(): boolean {
+  return document.documentElement.dataset['scope'] === 'all';
+}

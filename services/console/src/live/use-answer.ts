@@ -6,15 +6,16 @@ import { ask, type Loaded } from './hooks.ts';
 
 /**
  * Asks for a view whenever its query changes, and again after `repeatMs` if that is given. Unlike with `useView`, the
- * query may be of any length.
+ * query may be of any length. While it is null, nothing is asked.
  */
 export function useAnswer<Name extends keyof Views>(
   name: Name,
-  query: Views[Name]['query'],
+  query: Views[Name]['query'] | null,
   repeatMs?: number,
 ): Loaded<Views[Name]['result']> {
   const [answer, setAnswer] = useState<Loaded<Views[Name]['result']>>({});
   useLayoutEffect(() => {
+    if (query === null) return undefined;
     let isWanted = true;
     let timer: ReturnType<typeof setTimeout> | undefined;
     const load = async (): Promise<void> => {
@@ -28,7 +29,7 @@ export function useAnswer<Name extends keyof Views>(
       isWanted = false;
       clearTimeout(timer);
     };
-  }, [name + queryText(query)]);
+  }, [query && name + queryText(query)]);
   return answer;
 }
 

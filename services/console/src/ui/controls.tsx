@@ -1,5 +1,5 @@
 import type { ComponentChildren, JSX, TargetedSubmitEvent } from 'preact';
-import { useId, useRef, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 import { setQuery, useAddress } from '../live/address.ts';
 import { type Loaded, useMaySteer } from '../live/hooks.ts';
@@ -77,18 +77,21 @@ export function Confirm({ verb, title, run, whyNot, children }: ConfirmProps): J
   const [{ isRunning, error }, setState] = useState<{ isRunning: boolean; error?: string | undefined }>({
     isRunning: false,
   });
-  const submit = withFields(async (fields, form) => {
+  // A list has many of these buttons, so a dialog has its content only while it is open.
+  const [isOpen, setOpen] = useState(false);
+  useLayoutEffect(() => {
+    if (isOpen) dialog.current?.showModal();
+  }, [isOpen]);
+  const submit = withFields(async (fields) => {
     if (isRunning) return;
     setState({ isRunning: true });
     const outcome = await run(fields);
     setState({ isRunning: false, error: outcome.error });
-    if (outcome.error !== undefined) return;
-    form.reset();
-    dialog.current?.close();
+    if (outcome.error === undefined) dialog.current?.close();
   });
   const open = (): void => {
     setState({ isRunning: false });
-    dialog.current?.showModal();
+    setOpen(true);
   };
   return (
     <>
@@ -100,7 +103,8 @@ export function Confirm({ verb, title, run, whyNot, children }: ConfirmProps): J
       >
         {verb}
       </button>
-      <dialog ref={dialog} aria-labelledby={id}>
+      <dialog ref={dialog} aria-labelledby={id} onClose={() => setOpen(false)}>
+{isOpen && (
         <form class="stack" onSubmit={submit}>
           <h2 id={id}>{title}</h2>
           {children}
@@ -114,6 +118,7 @@ export function Confirm({ verb, title, run, whyNot, children }: ConfirmProps): J
             </button>
           </div>
         </form>
+)}
       </dialog>
     </>
   );

@@ -18,7 +18,7 @@ function overview(name: string): Overview {
     dedup: FLOW,
     emittedPerSecond: 6,
     rollup: null,
-    alerts: { firing: 1, silenced: 0 },
+    alerts: { firing: 1, silenced: 0, acknowledged: 1, worst: null, isCritical: false },
     targets: [{ name, flow: { health: 'failing', samplesPerSecond: null, ageSeconds: 75, recent: [] } }],
   };
 }

@@ -1,3 +1,4 @@
+import { authorOf, GIVEN_NAME } from '@tandem/admin/console/author';
 import type { Caller } from '@tandem/admin/console/handlers';
 import type { AdminContext } from '@tandem/admin/context';
 import { Refused } from '@tandem/admin/refused';
@@ -11,6 +12,7 @@ const COMMON = {
   tenant: z.string(),
   cluster: z.string(),
   why: z.string().trim().min(1, 'Give a reason.').max(500),
+  name: GIVEN_NAME,
 };
 const ORDER = z.discriminatedUnion('command', [
   z.strictObject({ ...COMMON, command: z.enum(['failover', 'pin']), replica: z.string().min(1) }),
@@ -23,14 +25,14 @@ export async function steerPair(
   body: unknown,
   { user, request }: Caller,
 ): Promise<{ readonly outcome: string }> {
-  const { replica, ...order } = ORDER.parse(body);
+  const { replica, name, ...order } = ORDER.parse(body);
   const result = await steerCluster(log, haTopics(config().stream.kafka.topic_prefix), {
     ...order,
     replica,
     nowMs: now(),
     timeoutMs: COMMAND_TIMEOUT_MS,
     force: false,
-    by: `${user ?? 'anonymous'}@${request.remoteAddress} (console)`,
+    by: `${authorOf(user, name) || 'anonymous'}@${request.remoteAddress} (console)`,
     forceHint: `only "tandem ha ${order.command} --force" elects a silent replica`,
   });
   if (isRefused(result)) throw new Refused(409, formatOutcome(result));

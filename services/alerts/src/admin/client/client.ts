@@ -1,14 +1,16 @@
 import { oncePerProcess } from '@tandem/admin/context';
 import { Refused } from '@tandem/admin/refused';
+import { firstFew, shorten } from '@tandem/admin/text/words';
+import type { AlertCounts } from '@tandem/api/overview';
 import { oneLine } from '@tandem/runtime/http-client';
 import { z } from 'zod';
 
-import type { SilenceView, StatusView } from '../../api/views.ts';
+import type { AcknowledgementView, GroupView, SilenceView, StatusView } from '../../api/views.ts';
 import { Cached } from './cached.ts';
 import type { ClientContext } from './context.ts';
 import { parseGroups } from './parse-groups.ts';
 import { remoteTransport } from './remote-transport.ts';
-import { type Snapshot, snapshotOf } from './snapshot.ts';
+import { healthOf, isFree, type Snapshot, snapshotOf } from './snapshot.ts';
 import { type ApiCall, localTransport, type Transport } from './transport.ts';
 
 /** An installation need not have an alerts service. */
@@ -17,6 +19,8 @@ class NoAlertsService extends Refused {
     super(404, 'No alerts service runs. Set alerts.config_file for "tandem up", or start "tandem alerts".');
   }
 }
+
+export const ACKNOWLEDGEMENTS_PATH = '/tandem/acknowledgements';
 
 const API_ERROR = z.union([z.string(), z.object({ message: z.string() }).transform(({ message }) => message)]);
 
@@ -29,8 +33,10 @@ export class AlertsClient {
 
   constructor(transport: Transport, { stopping, now }: Pick<ClientContext, 'stopping' | 'now'>) {
     this.#transport = transport;
-    const readGroups = async (text: string): Promise<Snapshot> =>
-      snapshotOf(await parseGroups(text, stopping), stopping);
+    const readGroups = async (text: string): Promise<Snapshot> => {
+      const groups = await parseGroups(text, stopping);
+      return snapshotOf(groups, await this.#acknowledgementsIn(groups), stopping);
+    };
     this.alerts = new Cached(() => this.#call({ method: 'GET', path: '/alerts/groups' }, readGroups), now);
     this.silences = new Cached(() => this.call({ method: 'GET', path: '/silences' }), now);
     this.status = new Cached(() => this.call({ method: 'GET', path: '/status' }), now);
@@ -38,6 +44,17 @@ export class AlertsClient {
 
   call<Result>(call: ApiCall): Promise<Result> {
     return this.#call(call, (text) => JSON.parse(text || 'null') as Result);
+  }
+
+  /** API v2 shows them as silences. Alertmanager and earlier versions know them only as that. */
+  async #acknowledgementsIn(groups: readonly GroupView[]): Promise<readonly AcknowledgementView[]> {
+    if (!groups.some(({ alerts }) => alerts.some(({ status }) => status.silencedBy.length > 0))) return [];
+    try {
+      return await this.call({ method: 'GET', path: ACKNOWLEDGEMENTS_PATH });
+    } catch (error) {
+      if (error instanceof Refused && error.status === 400) return [];
+      throw error;
+    }
   }
 
   async #call<Result>(call: ApiCall, read: (text: string) => Result | Promise<Result>): Promise<Result> {
@@ -74,11 +91,21 @@ export const alertsClientOf = oncePerProcess((context: ClientContext) => {
  * @returns null without an alerts service
  * @throws {Refused} if it cannot be reached, or a `LogError` if it cannot be looked up
  */
-export function alertCounts(context: ClientContext): Promise<{ firing: number; silenced: number } | null> {
+export function alertCounts(context: ClientContext): Promise<AlertCounts | null> {
   return orNull(async () => {
-    const counts = { active: 0, silenced: 0, inhibited: 0, muted: 0 };
-    for (const { state } of (await alertsClientOf(context).alerts.get()).alerts.values()) counts[state]++;
-    return { firing: counts.active, silenced: counts.silenced };
+    const alerts = [...(await alertsClientOf(context).alerts.get()).alerts.values()];
+    const firing = alerts.filter(({ state }) => state === 'active');
+    const free = firing.filter(isFree);
+    const rank = free.reduce((worst, alert) => Math.min(worst, alert.rank), Infinity);
+    const worst = free.filter((alert) => alert.rank === rank);
+    const names = [...new Set(worst.map(({ labels }) => labels.get('alertname') ?? 'no name'))].sort();
+    return {
+      firing: firing.length,
+      silenced: alerts.filter(({ state }) => state === 'silenced').length,
+      acknowledged: firing.length - free.length,
+      worst: free.length === 0 ? null : { health: healthOf(rank), count: worst.length, names: firstFew(names.map(shorten), 3) },
+      isCritical: firing.some((alert) => alert.rank === 0),
+    };
   });
 }
 

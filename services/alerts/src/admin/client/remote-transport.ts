@@ -1,23 +1,31 @@
 import { Refused } from '@tandem/admin/refused';
+import type { RecordReader } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import { SecretUrl } from '@tandem/runtime/config';
 import { describeError } from '@tandem/runtime/errors';
 import { HttpClient, Redactor } from '@tandem/runtime/http-client';
 
 import { Cached } from './cached.ts';
-import type { ClientContext } from './context.ts';
+import type { ClientConfig, ClientContext } from './context.ts';
 import { liveMembers } from './members.ts';
 import { API_PATH, type ApiAnswer, type ApiCall, type Transport } from './transport.ts';
+
+type CallerContext = Pick<ClientContext, 'config' | 'version' | 'now' | 'stopping'>;
 
 const MAX_RESPONSE_BYTES = 256 * 1024 * 1024;
 const MAX_ATTEMPTS = 3;
 
 /** Calls `console.alerts_url`, or else a live instance from the topic `members`. */
 export function remoteTransport(context: ClientContext): Transport {
+  return transportTo(context, () => liveUrls(context.log, context.config(), context.now()));
+}
+
+/** @param findUrls lists the live instances, and is called only without `console.alerts_url` */
+export function transportTo(context: CallerContext, findUrls: () => Promise<readonly string[]>): Transport {
   const send = sender(context);
   const configured = context.config().console.alerts_url;
   if (configured !== undefined) return (call) => send(configured.href, call);
-  const instances = new Cached(() => liveUrls(context), context.now);
+  const instances = new Cached(findUrls, context.now);
   // Staying with one instance lets a page read what it has just written.
   let preferred: string | undefined;
   return async (call) => {
@@ -44,7 +52,7 @@ function sender({
   version,
   now,
   stopping,
-}: ClientContext): (base: string, call: ApiCall) => Promise<ApiAnswer> {
+}: CallerContext): (base: string, call: ApiCall) => Promise<ApiAnswer> {
   const { alerts_url: configured, alerts_client: options } = config().console;
   const { basic_auth, authorization, tls_config = {} } = configured === undefined ? {} : options;
   const redactor = new Redactor();
@@ -74,8 +82,8 @@ function sender({
 }
 
 /** Lists the API addresses of the live instances. */
-async function liveUrls({ log, config, now }: ClientContext): Promise<readonly string[]> {
-  const live = await liveMembers(log, config().stream.kafka.topic_prefix, now());
+export async function liveUrls(log: RecordReader, config: ClientConfig, nowMs: number): Promise<readonly string[]> {
+  const live = await liveMembers(log, config.stream.kafka.topic_prefix, nowMs);
   const urls = live
     .map(({ headers }) => headers[HEADER.apiUrl] ?? '')
     .filter((url) => /^https?:$/u.test(URL.parse(url)?.protocol ?? ''));

@@ -1,6 +1,7 @@
-import type { StreamConfig } from '@tandem/admin/context';
 import { CHECK, type Operation, operation } from '@tandem/admin/operation/operation';
-import { CHECK_ALERTS, RENDER, SEARCH, TAIL, WHY } from './parameters.ts';
+
+import type { ClientConfig } from '../client/context.ts';
+import { ACK, CHECK_ALERTS, HISTORY, NOISIEST, RENDER, SEARCH, TAIL, TAKEN, UNACK, WHY } from './parameters.ts';
 
 const NFLOG = {
   group: { name: 'nflog', summary: 'inspect why notifications were or were not sent' },
@@ -10,7 +11,55 @@ const NFLOG = {
     'once every 4 hours, with a count.',
 };
 
-export const ALERTS_OPERATIONS: readonly Operation<StreamConfig>[] = [
+const ONCALL = {
+  group: { name: 'oncall', summary: 'acknowledge alerts, and search their history' },
+  role: 'local',
+  isConfigured: true,
+  json: 'print JSON, with RFC 3339 times',
+  note: 'This command calls the alerts service at console.alerts_url, or else one that it finds in the log.',
+} as const;
+
+export const ALERTS_OPERATIONS: readonly Operation<ClientConfig>[] = [
+  operation({
+    ...ONCALL,
+    name: 'ack',
+    summary: 'take firing alerts, which stops their reminders until they end',
+    examples: ['tandem oncall ack DiskFull --by=Ann --comment="cleaning up"'],
+    parameters: ACK,
+    load: async () => (await import('./oncall/acknowledge.ts')).acknowledge,
+  }),
+  operation({
+    ...ONCALL,
+    name: 'unack',
+    summary: 'take acknowledgements back',
+    examples: [`tandem oncall unack 'alertname="DiskFull",instance="db-1"'`],
+    parameters: UNACK,
+    load: async () => (await import('./oncall/acknowledge.ts')).takeBack,
+  }),
+  operation({
+    ...ONCALL,
+    name: 'list',
+    summary: 'list who has which alert',
+    examples: ['tandem oncall list'],
+    parameters: TAKEN,
+    load: async () => (await import('./oncall/acknowledge.ts')).listTaken,
+  }),
+  operation({
+    ...ONCALL,
+    name: 'history',
+    summary: 'list the episodes of alerts, with who was told and who muted or took them',
+    examples: [`tandem oncall history 'team="db"' --since=24h`],
+    parameters: HISTORY,
+    load: async () => (await import('./oncall/history.ts')).listEpisodes,
+  }),
+  operation({
+    ...ONCALL,
+    name: 'noisiest',
+    summary: 'rank the alerts of the last week by their episodes',
+    examples: ['tandem oncall noisiest'],
+    parameters: NOISIEST,
+    load: async () => (await import('./oncall/history.ts')).listNoisiest,
+  }),
   operation({
     ...NFLOG,
     name: 'search',

@@ -57,3 +57,30 @@ export const RENDER = {
   dataFile: takes.text('--template.data <file>', 'JSON data in the format of a webhook body (default: a sample group)'),
   type: takes.choice('--template.type <type>', 'how values are escaped', ['text', 'html']),
 };
+
+const ALERTS = `an alert’s name, or matchers such as 'alertname="Down",job="node"'`;
+
+export const UNACK = { alerts: takes.text('<alerts>', ALERTS) };
+export const TAKEN = { alerts: takes.text('[alerts]', ALERTS) };
+export const ACK = {
+  ...UNACK,
+  by: takes.text('--by <name>', 'who takes them (default: user@host)'),
+  comment: takes.text('--comment <text>', 'what the others should know'),
+  duration: takes.text('--for <duration>', 'page again after this time, if they still fire (default: 4h)'),
+};
+
+const SINCE = 'a duration before now such as 24h, RFC 3339 or Unix seconds';
+
+export const HISTORY = {
+  ...TAKEN,
+  sinceMs: takes.time('--since <time>', `${SINCE} (default: 90d)`),
+  untilMs: FILTER.untilMs,
+  limit: takes.count('--limit <number>', 'maximum number of episodes', '100'),
+  cursor: takes.text('--cursor <cursor>', 'continue a list that was cut'),
+};
+export const NOISIEST = {
+  ...TAKEN,
+  sinceMs: takes.time('--since <time>', `${SINCE} (default: 7d)`),
+  untilMs: FILTER.untilMs,
+  limit: takes.count('--limit <number>', 'maximum number of names', '20'),
+};

@@ -2,7 +2,7 @@ import { compareText, matchesAll } from '@tandem/alertmanager';
 import { ALERT_STATES, type AlertGroup, type AlertList, type AlertState } from '@tandem/api/alerts';
 
 import { inSlices } from '../../time/slices.ts';
-import { type KnownAlert, type KnownGroup, type Snapshot, worstFirst } from '../client/snapshot.ts';
+import { isFree, type KnownAlert, type KnownGroup, type Snapshot, worstFirst } from '../client/snapshot.ts';
 import { countOf, filterOf, hasWords, receiverTest } from './parameters.ts';
 import { alertOf, filterText, labelsOf, severityOf } from './shown.ts';
 
@@ -13,6 +13,7 @@ const MAX_SEVERITIES = 6;
 /** A group with the alerts that are shown. */
 interface Selected extends KnownGroup {
   readonly worst: KnownAlert;
+  readonly free: number;
 }
 
 /** Filters the alerts, and returns the first groups. @throws {Refused} if a parameter is invalid */
@@ -63,7 +64,7 @@ class Selection {
         this.#count(alert);
         if (this.#shown.has(alert.state)) alerts.push(alert);
       }
-      if (alerts[0] !== undefined) this.groups.push({ ...group, alerts, worst: alerts[0] });
+      if (alerts[0] !== undefined) this.groups.push({ ...group, alerts, worst: alerts[0], free: group.alerts.filter(isFree).length });
     }
   }
 
@@ -97,6 +98,7 @@ function groupOf({ id, receiver, alerts, worst, ...group }: Selected, rows: numb
     annotations,
     filter: filterText(labels),
     total: alerts.length,
+    free: group.free,
     alerts: alerts.slice(0, rows).map((known) => {
       const alert = alertOf(known, snapshot);
       return {

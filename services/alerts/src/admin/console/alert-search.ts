@@ -1,10 +1,10 @@
 import { type Matcher, matchesAll } from '@tandem/alertmanager';
-import type { AlertList, Coverage } from '@tandem/api/alerts';
+import { type AlertDetail, type AlertList, type Coverage, ruleQuestionOf } from '@tandem/api/alerts';
 
 import { matchersOf } from '../../api/matcher-views.ts';
 import type { SilenceView } from '../../api/views.ts';
 import { inSlices } from '../../time/slices.ts';
-import { type KnownAlert, type Snapshot, worstFirst } from '../client/snapshot.ts';
+import { isFree, type KnownAlert, type Snapshot, worstFirst } from '../client/snapshot.ts';
 import { listAlerts } from './alert-list.ts';
 import { Recent } from './recent.ts';
 import { alertOf, severityOf } from './shown.ts';
@@ -18,6 +18,7 @@ export class AlertSearch {
   readonly snapshot: Snapshot;
   readonly #signal: AbortSignal;
   readonly #lists = new Recent<Promise<AlertList>>(KEPT_LISTS);
+  readonly #details = new Recent<AlertDetail | null>(KEPT_LISTS);
   /** For a label name, the alerts by its value. */
   readonly #indexes = new Recent<ReadonlyMap<string, readonly KnownAlert[]>>(KEPT_INDEXES);
   /** By the ID of a silence, whose matchers never change. */
@@ -30,6 +31,31 @@ export class AlertSearch {
 
   list(query: URLSearchParams): Promise<AlertList> {
     return this.#lists.get(query.toString(), () => listAlerts(this.snapshot, query, this.#signal));
+  }
+
+  detail(query: URLSearchParams): AlertDetail | null {
+    return this.#details.get(query.toString(), () => {
+      const alert = this.#find(query);
+      if (alert === undefined) return null;
+      const isOther = ({ view }: KnownAlert): boolean => view.fingerprint !== alert.view.fingerprint;
+      const group = this.snapshot.groups.find(({ alerts }) => !alerts.every(isOther));
+      const free = group?.alerts.filter(isFree) ?? [];
+      return {
+        ...alertOf(alert, this.snapshot),
+        severity: severityOf(alert),
+        group: group !== undefined && free.some(isOther) ? { id: group.id, free: free.length } : null,
+      };
+    });
+  }
+
+  /** Relabeling may have changed the labels of a rule's alert, but not its link. */
+  #find(query: URLSearchParams): KnownAlert | undefined {
+    const id = query.get('id');
+    if (id === null) return this.snapshot.alerts.get(query.get('fingerprint') ?? '');
+    return [...this.snapshot.alerts.values()].find(({ view: { generatorURL = '' } }) => {
+      const question = generatorURL.includes(id) ? ruleQuestionOf(generatorURL) : undefined;
+      return question?.['id'] === id && question['tenant'] === query.get('tenant');
+    });
   }
 
   async coverage(matchers: readonly Matcher[]): Promise<Coverage> {

@@ -1,8 +1,9 @@
 // Turns alerts into what the browser shows.
 import { createMatcher, formatMatcher } from '@tandem/alertmanager';
-import type { Alert, Label, Severity } from '@tandem/api/alerts';
+import type { Acknowledgement, Alert, Label, Severity } from '@tandem/api/alerts';
 
-import type { KnownAlert, Snapshot } from '../client/snapshot.ts';
+import type { AcknowledgementView } from '../../api/views.ts';
+import { healthOf, type KnownAlert, type Snapshot } from '../client/snapshot.ts';
 
 export function labelsOf(pairs: Iterable<readonly [string, string]>): readonly Label[] {
   return [...pairs].flatMap(([name, value]): Label[] => {
@@ -15,14 +16,15 @@ export function filterText(labels: readonly Label[]): string {
   return `{${labels.map(([, , matcher]) => matcher).join(', ')}}`;
 }
 
-export function severityOf({ labels, rank }: KnownAlert): Severity {
+export function severityOf({ labels, rank }: Pick<KnownAlert, 'labels' | 'rank'>): Severity {
   const value = labels.get('severity');
   const [label = null] = value === undefined ? [] : labelsOf([['severity', value]]);
-  return { label, health: (['failing', 'warning'] as const)[rank] ?? 'idle' };
+  return { label, health: healthOf(rank) };
 }
 
-export function alertOf({ view, labels, state, startsAtMs }: KnownAlert, { alerts }: Snapshot): Alert {
-  const { silencedBy, inhibitedBy, mutedBy } = view.status;
+export function alertOf(alert: KnownAlert, { alerts }: Snapshot): Alert {
+  const { view, labels, state, silencedBy, startsAtMs, acknowledgement } = alert;
+  const { inhibitedBy, mutedBy } = view.status;
   const all = labelsOf(labels);
   return {
     fingerprint: view.fingerprint,
@@ -32,7 +34,12 @@ export function alertOf({ view, labels, state, startsAtMs }: KnownAlert, { alert
     startsAtMs,
     state,
     silencedBy,
+    acknowledgement: acknowledgement === undefined ? null : acknowledgementOf(acknowledgement),
     heldBy: [...inhibitedBy.map((id) => alerts.get(id)?.labels.get('alertname') ?? id), ...mutedBy],
     source: view.generatorURL ?? '',
   };
+}
+
+function acknowledgementOf({ by, comment, endsAt, warning }: AcknowledgementView): Acknowledgement {
+  return { by, comment, endsAtMs: Date.parse(endsAt), warning };
 }

@@ -1,6 +1,7 @@
+import { authorOf, GIVEN_NAME } from '@tandem/admin/console/author';
 import type { Handlers } from '@tandem/admin/console/handlers';
 import { Refused } from '@tandem/admin/refused';
-import type { AlertsActions } from '@tandem/api/alerts';
+import type { SilenceActions } from '@tandem/api/alerts';
 import { parseDuration } from '@tandem/runtime/config/duration';
 import { z } from 'zod';
 
@@ -19,11 +20,12 @@ const DRAFT = z.strictObject({
   filter: z.string(),
   startsAtMs: z.int().min(0).max(LAST_MS).nullable(),
   duration: z.string().trim(),
-  createdBy: z.string().trim(),
+  createdBy: z.string().trim().default(''),
+  name: GIVEN_NAME,
   comment: z.string().trim().min(1, 'say why the alerts are silenced'),
 });
 
-export function silenceActions(client: AlertsClient, now: () => number): Handlers<object, AlertsActions>['actions'] {
+export function silenceActions(client: AlertsClient, now: () => number): Handlers<object, SilenceActions>['actions'] {
   const read = (id: string): Promise<SilenceView> => client.call({ method: 'GET', path: `/silence/${id}` });
   const changed = async (id: string): Promise<{ id: string }> => {
     void client.alerts.refresh();
@@ -36,7 +38,7 @@ export function silenceActions(client: AlertsClient, now: () => number): Handler
   return {
     saveSilence: async (body, { user }) => {
       const draft = DRAFT.parse(body);
-      const createdBy = user ?? draft.createdBy;
+      const createdBy = authorOf(user, draft.name) || draft.createdBy;
       if (createdBy === '') throw new Refused(400, 'cannot save the silence: say who makes it');
       const matchers = matcherViews(matchersFrom(draft.filter));
       if (matchers.length === 0) throw new Refused(400, 'cannot save the silence: it needs a matcher');

@@ -1,6 +1,6 @@
 import { CLOCK_MARGIN_MS, endOffsets, readTopic } from '@tandem/admin/read-topic';
 import type { LogRecord, RecordReader } from '@tandem/log';
-import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
+import { episodeRecord, type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
 
 import { type DecisionFilter, matchesDecision } from '../../decisions/decision-filter.ts';
 
@@ -73,8 +73,9 @@ class DecisionReader {
     this.#criteria = criteria;
   }
 
-  /** Returns undefined if the record is unreadable, filtered out or a duplicate. */
+  /** Returns undefined if the record is no decision, unreadable, filtered out or a duplicate. */
   read(record: LogRecord, partition: number): NotificationDecision | undefined {
+    if (episodeRecord.is(record.headers)) return undefined;
     const decoded = notificationDecisionRecord.decode(record);
     if (!decoded.ok) {
       this.unreadable += 1;

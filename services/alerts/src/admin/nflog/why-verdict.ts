@@ -44,6 +44,7 @@ export function toldOf(target: TargetWhy, matchers: readonly Matcher[]): 'then' 
   if (decision === undefined || isIncluded !== true) return 'no';
   // A resolved notification counts as sent, without an attempt, if `send_resolved` is off.
   if (decision.outcome === 'sent' && decision.attempts > 0) return decision === sent ? 'then' : 'earlier';
+  if (decision.reason === 'acknowledged') return decision.lastToldAtMs === null ? 'no' : 'earlier';
   return decision.outcome === 'skipped' && ['unchanged', 'already resolved'].includes(decision.reason)
     ? 'earlier'
     : 'no';

@@ -6,6 +6,7 @@ import { useMemo } from 'preact/hooks';
 import { linkTo } from '../../live/address.ts';
 import { Badge } from '../../ui/figures.tsx';
 import { RelativeTime } from '../../ui/times.tsx';
+import { Acknowledge } from './acknowledge.tsx';
 import { addFilter, LabelButtons, More } from './filters.tsx';
 import { Annotations, isWebAddress, WebLink } from './texts.tsx';
 
@@ -46,6 +47,9 @@ function Group({ group, onMore }: GroupProps): JSX.Element {
           <span class="muted">
             {plural(total, 'alert')} → <bdi>{receiver}</bdi>
           </span>
+          {group.free > 0 && (
+            <Acknowledge verb={group.free === 1 ? 'Acknowledge' : `Acknowledge ${group.free}`} chosen={{ group: group.id }} />
+          )}
           {single === undefined && group.labels.length > 0 && (
             <a href={linkTo(['silences', 'new'], { filter: group.filter })}>Silence all</a>
           )}
@@ -88,12 +92,13 @@ function AlertRow({ alert }: { readonly alert: Alert }): JSX.Element {
   );
 }
 
-function Actions({ alert: { startsAtMs, source, filter } }: { readonly alert: Alert }): JSX.Element {
+function Actions({ alert: { fingerprint, startsAtMs, source, filter } }: { readonly alert: Alert }): JSX.Element {
   return (
     <div class="flowing alert-actions">
       <span class="muted">
         <RelativeTime timeMs={startsAtMs} />
       </span>
+      <a href={linkTo(['alerts', fingerprint])}>Open</a>
       {isWebAddress(source) && <WebLink to={source}>Source</WebLink>}
       <a href={linkTo(['notifications'], { filter })}>Told?</a>
       <a href={linkTo(['silences', 'new'], { filter })}>Silence</a>
@@ -101,8 +106,17 @@ function Actions({ alert: { startsAtMs, source, filter } }: { readonly alert: Al
   );
 }
 
-export function StateOf({ alert: { state, silencedBy, heldBy } }: { readonly alert: Alert }): JSX.Element | null {
-  if (state === 'active') return null;
+export function StateOf({ alert }: { readonly alert: Alert }): JSX.Element | null {
+  const { state, silencedBy, heldBy, acknowledgement } = alert;
+  if (state === 'active') {
+    return (
+      acknowledgement && (
+        <Badge health="idle">
+          acknowledged by <bdi>{acknowledgement.by}</bdi>
+        </Badge>
+      )
+    );
+  }
   if (state !== 'silenced') {
     return (
       <Badge health="idle">

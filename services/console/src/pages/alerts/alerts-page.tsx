@@ -1,8 +1,11 @@
+import type { AlertChoice } from '@tandem/api/alerts';
 import type { JSX } from 'preact';
 
-import { linkTo, useAddress } from '../../live/address.ts';
+import { type Address, linkTo, useAddress } from '../../live/address.ts';
 import { Page, Tabs } from '../../ui/page.tsx';
+import { AlertPage } from './alert-page.tsx';
 import { AlertsTab } from './alerts-tab.tsx';
+import { HistoryTab } from './history-tab.tsx';
 import { NotificationsTab } from './notifications-tab.tsx';
 import { SilenceDetail } from './silence-detail.tsx';
 import { EditSilence, SilenceForm } from './silence-form.tsx';
@@ -12,10 +15,20 @@ const TITLES: Readonly<Record<string, string>> = {
   alerts: 'Alerts',
   silences: 'Silences',
   notifications: 'Notifications',
+  history: 'History',
 };
 
+/** Returns the alert whose page an address is. The second form is the link in the notification of a rule's alert. */
+export function alertIn({ path: [first, second], query }: Address): AlertChoice | undefined {
+  if (first === 'alerts' && second !== undefined) return { fingerprint: second };
+  return first === 'rules' && second === 'why' && query.has('id') ? Object.fromEntries(query) : undefined;
+}
+
 export function AlertsPage(): JSX.Element {
-  const [tab = 'alerts', id, verb] = useAddress().path;
+  const address = useAddress();
+  const choice = alertIn(address);
+  if (choice !== undefined) return <AlertPage key={JSON.stringify(choice)} choice={choice} />;
+  const [tab = 'alerts', id, verb] = address.path;
   const tabs = Object.entries(TITLES).map(([name, title]) => ({
     name: title,
     link: linkTo([name]),
@@ -26,6 +39,7 @@ export function AlertsPage(): JSX.Element {
       {tab === 'alerts' && <AlertsTab />}
       {tab === 'silences' && <Silences key={id} id={id} isEditing={verb === 'edit'} />}
       {tab === 'notifications' && <NotificationsTab />}
+      {tab === 'history' && <HistoryTab isRanking={id === 'noisiest'} />}
     </Page>
   );
 }

@@ -1,9 +1,9 @@
 import { ALERT_STATES, type AlertList, type AlertState } from '@tandem/api/alerts';
 import { plural } from '@tandem/api/format';
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 
-import { setQuery, useAddress } from '../../live/address.ts';
+import { linkTo, setQuery, useAddress } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { Empty } from '../../ui/page.tsx';
 import { GroupCard, SeverityButton } from './alert-group.tsx';
@@ -17,6 +17,7 @@ export function AlertsTab(): JSX.Element {
   const [paging, setPaging] = useState<{ limit?: string; open?: string; rows?: string }>({});
   const chosen = Object.fromEntries([...ALERT_STATES, 'receiver'].map((name) => [name, query.get(name) ?? undefined]));
   const view = useView('alerts', { filter: filters, ...chosen, ...paging });
+  useEffect(() => openOnlyAlert(view.result), [view.result]);
   return (
     <>
       {view.result !== null && <Choices list={view.result} />}
@@ -41,6 +42,17 @@ export function AlertsTab(): JSX.Element {
       </Listed>
     </>
   );
+}
+
+/** The address with which the console was opened, if that is the link of Alertmanager's default templates. */
+let notificationLink = /^#\/alerts\?receiver=[^&]*$/u.exec(location.hash)?.[0];
+
+/** That link names only the receiver. If this has one alert, the link is about that. */
+function openOnlyAlert(list: AlertList | null | undefined): void {
+  if (list === undefined) return;
+  const only = list?.states.active === 1 && location.hash === notificationLink ? list.groups[0]?.alerts[0] : undefined;
+  notificationLink = undefined;
+  if (only !== undefined) location.replace(linkTo(['alerts', only.fingerprint]));
 }
 
 function whyEmpty(states: AlertList['states'], isFiltered: boolean): string {

@@ -12,7 +12,7 @@ export function useFilters(): readonly string[] {
 
 export function addFilter(text: string): void {
   const filters = currentAddress().query.getAll('filter').filter(Boolean);
-  if (text !== '' && !filters.includes(text)) setQuery({ filter: [...filters, text] });
+  if (text !== '' && !filters.includes(text)) setQuery({ filter: [...filters, text], cursor: undefined });
 }
 
 /** Enter turns the text into a filter, which a click removes again. */

@@ -3,7 +3,7 @@ import type { Health } from '@tandem/api/common';
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { linkTo, setQuery, useParameters } from '../../live/address.ts';
+import { hasRulePages, linkTo, setQuery, useParameters } from '../../live/address.ts';
 import { useView } from '../../live/hooks.ts';
 import { useAnswer } from '../../live/use-answer.ts';
 import { localInput } from '../../local-time.ts';
@@ -118,9 +118,8 @@ function QuestionForm({ question: { filter, receiver = '', at = '' }, onRepeat }
   );
 }
 
-/** The console of `tandem alerts` has no pages about rules. */
 function RuleLink({ filter, at }: Question): JSX.Element | null {
-  if (filter.length === 0 || document.documentElement.dataset['scope'] !== 'all') return null;
+  if (filter.length === 0 || !hasRulePages()) return null;
   return (
     <a href={linkTo(['rules', 'why'], { labels: filter.map(withoutBraces).join(', '), at })}>
       Why did its rule fire, or not?
@@ -165,7 +164,7 @@ function Answer({ question }: { readonly question: Question }): JSX.Element {
   return <WhenLoaded view={useAnswer('whyTold', { ...question })}>{show}</WhenLoaded>;
 }
 
-function DecisionRow({ decision }: { readonly decision: Decision }): JSX.Element {
+export function DecisionRow({ decision }: { readonly decision: Decision }): JSX.Element {
   const { timeMs, outcome, target, groupLabels, instance, summary, attempts } = decision;
   const health = HEALTH[outcome] ?? 'idle';
   return (

@@ -6,13 +6,12 @@ import { linkTo } from '../../live/address.ts';
 import { act, useView } from '../../live/hooks.ts';
 import { localInput } from '../../local-time.ts';
 import { Field, type Fields, withFields } from '../../ui/controls.tsx';
+import { NameField } from '../../ui/name-field.tsx';
 import { Card, Empty, Problem, WhenLoaded } from '../../ui/page.tsx';
 import { Toggle } from './filters.tsx';
 import { filterOf, Preview } from './silence-parts.tsx';
 
 const DURATIONS = ['1h', '2h', '8h', '1d', '1w'];
-/** The author of the last silence made in this tab. */
-let lastAuthor = '';
 
 export function EditSilence({ id }: { readonly id: string }): JSX.Element {
   return (
@@ -33,7 +32,7 @@ export function SilenceForm({ old, comment, ...given }: FormProps): JSX.Element 
   const [{ isRunning, error }, setState] = useState<{ isRunning: boolean; error?: string | undefined }>({
     isRunning: false,
   });
-  const { user, maySteer } = useView('session', {}).result ?? {};
+  const { maySteer } = useView('session', {}).result ?? {};
   const isChange = old !== undefined && old.state !== 'expired';
   const submit = withFields(async (fields) => {
     if (isRunning) return;
@@ -56,11 +55,7 @@ export function SilenceForm({ old, comment, ...given }: FormProps): JSX.Element 
             />
           </Field>
           <Times old={isChange ? old : undefined} />
-          {user === null && (
-            <Field label="Author">
-              <input name="createdBy" required autocomplete="name" defaultValue={old?.createdBy ?? lastAuthor} />
-            </Field>
-          )}
+          <NameField isNeeded label="Author" given={old?.createdBy} />
           <Field label="Comment">
             <input name="comment" required placeholder="Why, or a link to the ticket" defaultValue={comment} />
           </Field>
@@ -87,10 +82,9 @@ export function SilenceForm({ old, comment, ...given }: FormProps): JSX.Element 
 
 /** Saves the silence and opens its page, or returns why it cannot. */
 async function save(fields: Fields, id: string | null): Promise<string | undefined> {
-  const { filter = '', start = '', duration = '', createdBy = '', comment = '' } = fields;
-  lastAuthor = createdBy;
+  const { filter = '', start = '', duration = '', name = '', comment = '' } = fields;
   const startsAtMs = start === '' ? null : new Date(start).getTime();
-  const { result, error } = await act('saveSilence', { id, filter, startsAtMs, duration, createdBy, comment });
+  const { result, error } = await act('saveSilence', { id, filter, startsAtMs, duration, name, comment });
   if (result !== undefined) location.hash = linkTo(['silences', result.id]);
   return error;
 }

@@ -9,9 +9,15 @@ export function isWebAddress(text: string): boolean {
   return /^https?:\/\/\S+$/iu.test(text) && URL.canParse(text);
 }
 
-export function WebLink({ to, children }: { readonly to: string; readonly children: ComponentChildren }): JSX.Element {
+interface WebLinkProps {
+  readonly to: string;
+  readonly isButton?: boolean;
+  readonly children: ComponentChildren;
+}
+
+export function WebLink({ to, isButton = false, children }: WebLinkProps): JSX.Element {
   return (
-    <a href={to} title={to} target="_blank" rel="noopener noreferrer">
+    <a class={isButton ? 'button' : undefined} href={to} title={to} target="_blank" rel="noopener noreferrer">
       <bdi>{children}</bdi>
     </a>
   );

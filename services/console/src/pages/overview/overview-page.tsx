@@ -15,16 +15,17 @@ export function OverviewPage(): JSX.Element {
         {(overview) => (
           <>
             <p class={`verdict notice ${overview.verdict.health}`} role="status">
-              {overview.verdict.sentence}
+              {overview.verdict.sentence}{' '}
+              {(overview.alerts?.firing ?? 0) > 0 && <a href="#/alerts">Show the alerts</a>}
             </p>
-            <Card title="The stream">
-              <Stream {...overview} />
-            </Card>
             {overview.findings.length > 0 && (
               <Card title="Needs attention">
                 <Findings findings={overview.findings} />
               </Card>
             )}
+            <Card title="The stream">
+              <Stream {...overview} />
+            </Card>
             {overview.firstSteps !== null && <ConnectPair {...overview.firstSteps} />}
             <Tiles {...overview} />
             <LostSamples />
@@ -133,22 +134,29 @@ function Arrow({ flow, ageName = 'age' }: { readonly flow: Flow; readonly ageNam
   );
 }
 
+interface Tile {
+  readonly name: string;
+  readonly count: number | null;
+  readonly link: string;
+  readonly health?: Health | undefined;
+}
+
 function Tiles({ senders, rollup, alerts }: Overview): JSX.Element {
-  const tiles = [
+  const tiles: readonly Tile[] = [
     { name: 'HA clusters', count: senders.clusters, link: '#/pairs' },
     { name: 'Failovers in 24 h', count: senders.failoversIn24h, link: '#/pairs' },
     ...(alerts === null
       ? []
       : [
-          { name: 'Firing alerts', count: alerts.firing, link: '#/alerts' },
+          { name: 'Firing alerts', count: alerts.firing, link: '#/alerts', health: alerts.isCritical ? 'failing' : alerts.worst?.health },
           { name: 'Silenced alerts', count: alerts.silenced, link: '#/silences' },
         ]),
     ...(rollup === null ? [] : [{ name: 'Series read by rules', count: rollup.series, link: '#/rules' }]),
   ];
   return (
     <div class="tiles">
-      {tiles.map(({ name, count, link }) => (
-        <a class="card tile" href={link} key={name}>
+      {tiles.map(({ name, count, link, health = '' }) => (
+        <a class={`card tile ${health}`} href={link} key={name}>
           <span class="muted">{name}</span>
           <strong>{formatCount(count)}</strong>
         </a>

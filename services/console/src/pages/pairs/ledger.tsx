@@ -33,8 +33,8 @@ const COLUMNS: readonly Column<ReplicaLedger>[] = [
   },
   { name: 'Received', isNumeric: true, cell: ({ received }) => formatCount(received) },
   { name: 'Emitted', isNumeric: true, cell: ({ emitted }) => formatCount(emitted) },
-  { name: 'Filled at seams', isNumeric: true, cell: ({ caughtUp }) => formatCount(caughtUp) },
-  { name: 'Filled into holes', isNumeric: true, cell: ({ filled }) => formatCount(filled) },
+  // An election's figure of this name has both kinds too.
+  { name: 'Filled in', isNumeric: true, cell: ({ caughtUp, filled }) => formatCount(caughtUp + filled) },
 ];
 
 export function Ledger({ history: { ledger, range } }: { readonly history: PairHistory }): JSX.Element {
@@ -42,7 +42,7 @@ export function Ledger({ history: { ledger, range } }: { readonly history: PairH
   return (
     <>
       <Table label={`Samples in ${range}`} columns={COLUMNS} rows={ledger} />
-      <small class="muted">A filled sample was dropped at first and emitted later, so it counts as both.</small>
+      <small class="muted">Samples are filled in at elections and into holes. They were dropped at first and emitted later, so they count as both.</small>
     </>
   );
 }

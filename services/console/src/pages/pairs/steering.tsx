@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 
 import { act, type Loaded } from '../../live/hooks.ts';
 import { Confirm, Field, type Fields } from '../../ui/controls.tsx';
+import { NameField } from '../../ui/name-field.tsx';
 import { Role } from './pair-status.tsx';
 
 interface SteeringProps {
@@ -21,9 +22,9 @@ export function Steering({ pair, onDone }: SteeringProps): JSX.Element {
   const isAbsent = pair.findings.some(({ verdict }) => ABSENT.includes(verdict));
   const run =
     (command: PairOrder['command']) =>
-    async ({ replica, why = '' }: Fields): Promise<Loaded<unknown>> => {
+    async ({ replica, why = '', name = '' }: Fields): Promise<Loaded<unknown>> => {
       const chosen = replica === undefined ? {} : { replica: JSON.parse(replica) as string };
-      const answer = await act('steerPair', { tenant, cluster, command, ...chosen, why });
+      const answer = await act('steerPair', { tenant, cluster, command, ...chosen, why, name });
       if (answer.result !== undefined) onDone(answer.result.outcome, command);
       return answer;
     };
@@ -107,8 +108,11 @@ function Choice({ pair, replicas }: { readonly pair: Pair; readonly replicas: re
 
 function Reason(): JSX.Element {
   return (
+    <>
     <Field label="Reason, which is recorded with your name">
       <input name="why" required maxLength={500} autocomplete="off" />
     </Field>
+<NameField label="Name" />
+</>
   );
 }

@@ -21,9 +21,9 @@ const COLUMNS: readonly Column<GraphSeries & { readonly index: number }>[] = [
   { name: 'Highest', isNumeric: true, cell: ({ max }) => max },
 ];
 
-/** Draws a rule's series over the times in which its alerts were pending and firing, and lists their values. */
-export function Graph(run: RuleRun): JSX.Element | null {
-  const { fromMs, toMs, stepMs, series, seriesCount, threshold, episodes } = run;
+/** Draws a rule's series over the times in which its alerts were pending and firing. */
+export function Plot(run: RuleRun): JSX.Element | null {
+  const { fromMs, toMs, stepMs, series, threshold, episodes } = run;
   if (series.length === 0) return null;
   const scale = scaleOf(run);
   const band = (health: string, startMs: number | null, endMs: number | null): JSX.Element | null =>
@@ -31,14 +31,13 @@ export function Graph(run: RuleRun): JSX.Element | null {
       <rect class={health} x={scale.x(startMs)} width={scale.x(endMs ?? toMs) - scale.x(startMs)} y={0} height={100} />
     );
   return (
-    <>
       <div class="graph">
         <div class="graph-values">
           {[scale.high, scale.low].map((value) => (
             <span key={value}>{Number(value.toPrecision(6))}</span>
           ))}
         </div>
-        <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label="A graph of the series below">
+        <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label="A graph of the rule’s values">
           {episodes.map(({ activeAtMs, endedAtMs }) => band('warning', activeAtMs, endedAtMs))}
           {episodes.map(({ firedAtMs, endedAtMs }) => band('failing', firedAtMs, endedAtMs))}
           {threshold && <path class="threshold" d={`M0 ${scale.y(threshold.value)}H100`} />}
@@ -51,6 +50,16 @@ export function Graph(run: RuleRun): JSX.Element | null {
           <ClockTime timeMs={toMs} />
         </div>
       </div>
+  );
+}
+
+/** Explains the plot, and lists its values. */
+export function Graph(run: RuleRun): JSX.Element | null {
+  const { series, seriesCount, threshold, episodes } = run;
+  if (series.length === 0) return null;
+  return (
+    <>
+      <Plot {...run} />
       <p class="muted">
         {threshold &&
           `The values before the comparison ${threshold.operator} ${threshold.value}, which is the dashed line. `}

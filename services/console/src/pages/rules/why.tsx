@@ -90,16 +90,18 @@ function Answer({ question }: { readonly question: Readonly<Record<string, strin
   return <WhenLoaded view={useAnswer('whyAlert', question)}>{(why) => <Steps {...why} />}</WhenLoaded>;
 }
 
-function Steps(why: AlertWhy): JSX.Element {
+export function Steps(why: AlertWhy): JSX.Element {
   const { name, tenant, cause, verdict, rules, alert, others, otherCount, runs, delivery, notes } = why;
+  // That somebody was told is no good news about the alert.
+  const health = cause === 'told' ? 'idle' : CAUSES[cause];
   const linkOf = ({ id, activeAtMs }: KnownEpisode): string =>
     linkTo(['rules', 'why'], { alert: name, id, tenant, at: iso(activeAtMs) });
   return (
     <>
-      <Card title={name} aside={<Badge health={CAUSES[cause]}>{cause}</Badge>}>
+      <Card title={name} aside={<Badge health={health}>{cause}</Badge>}>
         {alert && <Labels labels={alert.labels} />}
         {alert && alert.summary !== '' && <bdi>{alert.summary}</bdi>}
-        <p class={`notice ${CAUSES[cause]}`} role="status">
+        <p class={`notice ${health}`} role="status">
           <Sentence text={verdict} />
         </p>
         {rules.map(({ expression, forSeconds, group, file }, index) => (

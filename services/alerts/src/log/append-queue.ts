@@ -1,20 +1,22 @@
 import { LogError, type RecordAppender, type RecordReader } from '@tandem/log';
-import type { Metrics } from '@tandem/runtime/telemetry';
 import { type Clock, sleep, withTimeout } from '@tandem/runtime/time';
 
-import { type EncodedRecord, partitionByKey } from '../log/keys.ts';
-import { NFLOG_METRICS } from '../metrics/nflog.ts';
+import { type EncodedRecord, partitionByKey } from './keys.ts';
 
-export interface DecisionQueueOptions {
+export interface AppendQueueOptions {
   readonly log: Pick<RecordAppender, 'append'> & Pick<RecordReader, 'partitions'>;
-  /** Full name of the topic `notifications`. */
+  /** Full name of the topic. */
   readonly topic: string;
   readonly clock: Clock;
-  readonly metrics: Metrics;
-  /** Called when an append fails. The decisions stay queued and are retried. */
+  readonly counts: {
+    readonly written: { inc(records: number): void };
+    readonly dropped: { inc(labels: { readonly reason: string }, records?: number): void };
+    readonly retries: { inc(): void };
+  };
+  /** Called when an append fails. The records stay queued and are retried. */
   readonly onFailure: (error: unknown) => void;
-  /** Maximum number of queued decisions. Defaults to 10,000. */
-  readonly maxQueued?: number;
+  /** Maximum number of queued records. */
+  readonly maxQueued: number;
 }
 
 const MAX_QUEUED_BYTES = 16 * 1_048_576;
@@ -28,10 +30,9 @@ const BATCH_RECORDS = 500;
 const BATCH_BYTES = 524_288;
 
 /** Appends records in order and in batches, and buffers them while the log is unavailable. */
-export class DecisionQueue {
-  readonly #options: DecisionQueueOptions;
-  readonly #counts;
-  readonly #maxQueued: number;
+export class AppendQueue {
+  readonly #options: AppendQueueOptions;
+  readonly #counts: AppendQueueOptions['counts'];
   readonly #waiting: EncodedRecord[] = [];
   readonly #ended = new AbortController();
   #bytes = 0;
@@ -41,29 +42,27 @@ export class DecisionQueue {
   #stopping = false;
   #writing: Promise<void> | undefined;
 
-  constructor(options: DecisionQueueOptions) {
+  constructor(options: AppendQueueOptions) {
     this.#options = options;
-    this.#counts = options.metrics.instruments(NFLOG_METRICS);
-    this.#maxQueued = options.maxQueued ?? 10_000;
-    this.#counts.queueCapacity.set(this.#maxQueued);
-    options.metrics.beforeRender(() => this.#counts.queued.set(this.size));
+    this.#counts = options.counts;
   }
 
   get size(): number {
     return this.#waiting.length;
   }
 
-  /** Queues a record or reports it as dropped. Never blocks. */
-  put(record: EncodedRecord): void {
+  /** Queues a record, or counts it as dropped and returns false. Never blocks. */
+  put(record: EncodedRecord): boolean {
     const bytes = sizeOf(record);
-    if (this.#stopping || this.size >= this.#maxQueued || this.#bytes + bytes > MAX_QUEUED_BYTES) {
+    if (this.#stopping || this.size >= this.#options.maxQueued || this.#bytes + bytes > MAX_QUEUED_BYTES) {
       this.#counts.dropped.inc({ reason: this.#stopping ? 'stopped' : 'queue-full' });
-      return;
+      return false;
     }
 
     this.#waiting.push(record);
     this.#bytes += bytes;
     this.#writing ??= this.#write();
+    return true;
   }
 
   /** Drains the queue until the timeout, then drops the rest. */

@@ -1,0 +1,139 @@
+import { describe, expect, it } from '@jest/globals';
+import { acknowledgementSilence, silenceState } from '@tandem/alertmanager';
+
+import { type Process, SimulatedCluster, START_MS, type WorldOptions } from './simulated-cluster.ts';
+
+const CONFIG = `
+route: { receiver: team, group_by: [alertname], group_wait: 4s, group_interval: 2s, repeat_interval: 20s }
+receivers: [{ name: team }]
+`;
+const at = (seconds: number): number => START_MS + seconds * 1000;
+
+/** All times are seconds since the start. */
+class Story {
+  readonly world: SimulatedCluster;
+  readonly instances: Process[];
+
+  constructor(names: readonly string[], settings: WorldOptions['settings'] = {}) {
+    this.world = new SimulatedCluster({
+      config: CONFIG,
+      heartbeatMs: 2000,
+      settings: { peerTimeoutMs: 500, maintenanceIntervalMs: 10_000, ...settings },
+    });
+    this.instances = names.map((name) => this.world.start({ name }));
+  }
+
+  async post(time: number, pod: string, start: number, end = 900, more = {}): Promise<void> {
+    await this.world.time.runUntil(at(time));
+    const labels = { alertname: 'Full', pod, ...more };
+    void this.instances[0]?.post({ labels, startsAtMs: at(start), endsAtMs: at(end) });
+  }
+
+  /** Takes all alerts, on another instance than that which got them. */
+  async acknowledge(time: number, end = 900): Promise<void> {
+    await this.world.time.runUntil(at(time));
+    const backend = this.instances.at(-1)?.service.backend;
+    for (const alert of backend?.alerts() ?? []) {
+      void backend?.setSilence(undefined, acknowledgementSilence(alert, { by: 'Ann', comment: '', endsAtMs: at(end) }));
+    }
+  }
+
+  async restart(time: number): Promise<void> {
+    await this.world.time.runUntil(at(time));
+    const dead = this.instances.splice(0);
+    for (const instance of dead) instance.kill();
+    this.instances.push(...dead.map(({ name }) => this.world.start({ name })));
+  }
+
+  async told(time: number): Promise<readonly string[]> {
+    await this.world.time.runUntil(at(time));
+    return this.world.deliveries.map(({ notification: { alerts } }) =>
+      alerts.map(({ labels, resolved }) => `${labels.get('pod')} ${resolved ? 'resolved' : 'firing'}`).join(', '),
+    );
+  }
+
+  get states(): readonly string[] {
+    const silences = this.instances[0]?.service.backend.silences() ?? [];
+    return Array.from(silences, (silence) => silenceState(silence, this.world.time.nowMs));
+  }
+}
+
+describe.each([
+  [['a'], 'all'],
+  [['a', 'b'], 'all'],
+  [['a', 'b'], 'owners'],
+] as const)('an acknowledgement among %j in the mode %s', (names, mode) => {
+  const taken = async (end?: number): Promise<Story> => {
+    const story = new Story(names, { mode });
+    await story.post(1, 'db', 1);
+    await story.acknowledge(10, end);
+    return story;
+  };
+
+  it('stops the reminders through a restart, lets the resolution out, and lets a recurrence page', async () => {
+    const story = await taken();
+    await story.restart(70);
+    expect(await story.told(100)).toEqual(['db firing']);
+    await story.post(100, 'db', 1, 100);
+    expect(await story.told(110)).toEqual(['db firing', 'db resolved']);
+    expect(story.states).toEqual(['expired']);
+    await story.post(110, 'db', 1);
+    expect(await story.told(120)).toEqual(['db firing', 'db resolved', 'db firing']);
+  });
+
+  it('ends with an alert that expires', async () => {
+    const story = new Story(names, { mode });
+    await story.post(3, 'db', 3, 60);
+    await story.acknowledge(10);
+    expect(await story.told(70)).toEqual(['db firing', 'db resolved']);
+    expect(story.states).toEqual(['expired']);
+  });
+
+  it('lets a new alert page, whose end does not resolve the group', async () => {
+    const story = await taken();
+    await story.post(15, 'web', 15);
+    await story.post(25, 'web', 15, 25);
+    expect(await story.told(90)).toEqual(['db firing', 'db firing, web firing', 'db firing, web resolved']);
+  });
+
+  it('does not cover an alert that has one more label', async () => {
+    const story = await taken();
+    await story.post(15, 'db', 15, 900, { disk: 'b' });
+    expect(await story.told(20)).toEqual(['db firing', 'db firing, db firing']);
+  });
+
+  it('ends at its time', async () => {
+    const story = await taken(60);
+    expect(await story.told(59)).toEqual(['db firing']);
+    expect(await story.told(65)).toEqual(['db firing', 'db firing']);
+  });
+
+  it('ends if the alert begins anew between two ticks, which pages once', async () => {
+    const story = await taken();
+    await story.post(13.2, 'db', 1, 13.2);
+    await story.post(13.3, 'db', 13.3);
+    expect(await story.told(23)).toEqual(['db firing', 'db firing']);
+    expect(story.states).toEqual(['expired']);
+  });
+
+  it('keeps a receiver that has not been told out of it', async () => {
+    const story = new Story(names, { mode });
+    await story.post(1, 'db', 1);
+    await story.acknowledge(3);
+    await story.post(30, 'db', 1, 30);
+    expect(await story.told(40)).toEqual([]);
+  });
+});
+
+it('an acknowledgement outlasts an expiry that Tandem slept through', async () => {
+  const story = new Story(['a']);
+  await story.post(1, 'db', 1, 40);
+  await story.acknowledge(10);
+  await story.told(12);
+  story.instances.pop()?.kill();
+  await story.told(60);
+  story.instances.push(story.world.start({ name: 'a' }));
+  await story.post(70, 'db', 1);
+  expect(await story.told(100)).toEqual(['db firing']);
+  expect(story.states).toEqual(['active']);
+});
