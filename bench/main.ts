@@ -12,6 +12,7 @@ import { benchEmail } from './email/benchmark.ts';
 import { benchEvents, EVENT_SUBJECTS, SERIES_PER_SHARD } from './events/benchmark.ts';
 import { EVENT_IDS } from './events/events.ts';
 import { benchHistory } from './history/benchmark.ts';
+import { benchEpisodes } from './history/episodes.ts';
 import { benchIngest } from './ingest/cost.ts';
 import { benchGrowth } from './ingest/growth.ts';
 import { benchLatency } from './ingest/latency.ts';
@@ -72,6 +73,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   alerts   CPU, memory, latency and notification delay, compared with Alertmanager
   email    CPU of 1,000 mails with 50 alerts each, compared with Alertmanager
   history  startup time, memory and query latency of alerts with a month of decisions
+  episodes searches in a million episodes of the history, and the delay of a page beside them
   rollup   CPU and memory of recording rules, compared with vmagent and Prometheus
   alerting CPU, memory and delay of alerting rules for each cluster, compared with Prometheus
   start    time until up and alerts are ready on both logs, compared with Prometheus and Alertmanager
@@ -265,6 +267,8 @@ if (
   await show(await benchAlerting({ ...options, against }));
 } else if (name === 'email') {
   await show(await benchEmail(rounds, report));
+} else if (name === 'episodes') {
+  console.log(await benchEpisodes());
 } else if (name === 'history') {
   await show(await benchHistory(report));
 } else if (name === 'rollup') {

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { join } from 'node:path';
 
 import { acquireBinary, program, tempDir } from '@tandem/testing';
 import { chromium, type Page } from 'playwright-core';
@@ -12,8 +13,9 @@ export const browserProgram = program(CHROMIUM);
 /** The browser must contact only loopback. */
 const FLAGS = ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update'];
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+const SCREENSHOTS = process.env['CONSOLE_SCREENSHOTS'];
 const DESKTOP = { width: 1280, height: 900 };
-const PHONE = { width: 360, height: 740 };
+export const PHONE = { width: 360, height: 740 };
 /** It is never UTC, so a time that is left as the server wrote it stands out. */
 const TIME_ZONE = 'Asia/Tokyo';
 const UTC_TIME = /\d\d:\d\d:\d\d(?:\.\d+)?Z|\bUTC\b/gu;
@@ -27,8 +29,11 @@ export interface ConsoleBrowser {
   readonly problems: readonly string[];
   /** Loads an address such as `#/pairs`, and waits until its views have results. */
   open(address: string): Promise<void>;
-  /** Lists the page's times in UTC, and axe's findings and sideways overflow on a desktop and a phone in both themes. */
-  flaws(): Promise<readonly string[]>;
+  /**
+   * Lists the page's times in UTC, and axe's findings and sideways overflow on a desktop and a phone in both themes.
+   * With a name, it also saves screenshots in the folder that `CONSOLE_SCREENSHOTS` names, if that is set.
+   */
+  flaws(name?: string): Promise<readonly string[]>;
   close(): Promise<void>;
 }
 
@@ -59,7 +64,7 @@ export async function openBrowser(
       await page.goto(`${url}/${address}`);
       await page.waitForSelector('main:has(h1):not(:has([aria-busy=true]))');
     },
-    flaws: () => flawsOf(page),
+    flaws: (name) => flawsOf(page, name),
     async close() {
       await context.close();
       await folder.remove();
@@ -67,7 +72,7 @@ export async function openBrowser(
   };
 }
 
-async function flawsOf(page: Page): Promise<readonly string[]> {
+async function flawsOf(page: Page, name: string | undefined): Promise<readonly string[]> {
   await page.evaluate(AXE);
   const findings = 'axe.run().then(({ violations }) => violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`))';
   const texts = `[document.body.innerText, ...[...document.querySelectorAll('input, time')].map((one) => one.value ?? one.title)]`;
@@ -77,6 +82,9 @@ async function flawsOf(page: Page): Promise<readonly string[]> {
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.setViewportSize(size);
       await page.emulateMedia({ colorScheme });
+      if (SCREENSHOTS !== undefined && name !== undefined) {
+        await page.screenshot({ path: join(SCREENSHOTS, `${name}-${size.width}-${colorScheme}.png`) });
+      }
       const overflow = await page.evaluate<number>('document.documentElement.scrollWidth - innerWidth');
       const found = [
         ...(await page.evaluate<string[]>(findings)),

@@ -22,6 +22,7 @@ describe('tandem demo', () => {
   test('exits with 0 and reports standby copies, no loss, no duplicates, the rule and one notification', async () => {
     const { exit, output } = await runTandem(['demo']);
     expect(output).toMatch(/Open the console.*"a" is elected.*#\/pairs.*killed "a".*"b" is elected/su);
+    expect(output).toMatch(/Ann has acknowledged the alert.*#\/alerts\/[\da-f]{16}.*#\/history/su);
     expect(output).toMatch(/acknowledged += delivered +\+ standby .*\+ lost$/m);
     expect(output).toMatch(/^ +a(?: +[1-9]\d*){3}[ \d]* 0$/m);
     expect(output).toMatch(/^ +b(?: +[1-9]\d*){3}[ \d]* 0$/m);

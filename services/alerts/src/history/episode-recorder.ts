@@ -52,7 +52,7 @@ export class EpisodeRecorder {
       ended: ({ target }, outcome) => {
         if (outcome.kind !== 'sent') return;
         const told = [fact('told', target.receiver)];
-        for (const alert of outcome.alerts) this.#flushed(alert, told);
+        for (const alert of outcome.alerts) if (!alert.resolved) this.#flushed(alert, told);
       },
     };
   }

@@ -7,6 +7,7 @@ import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { type Clock, sleep } from '@tandem/runtime/time';
 
 import type { TargetFlush, TargetOutcome } from '../../src/dispatch/observer.ts';
+import type { WriteEpisode } from '../../src/history/episode-recorder.ts';
 import type { LocalCopy } from '../../src/import/local-copy.ts';
 import { type AlertsConfig, type AlertsService, type AlertsSettings, createAlerts } from '../../src/index.ts';
 import type { AlertsLog } from '../../src/service/options.ts';
@@ -40,6 +41,7 @@ export interface WorldOptions {
   readonly heartbeatMs?: number;
   /** The number of webhooks in each receiver. */
   readonly integrations?: number;
+  readonly writeEpisode?: WriteEpisode;
 }
 
 export interface ProcessOptions {
@@ -132,7 +134,7 @@ export class Process {
   constructor(
     world: SimulatedCluster,
     options: ProcessOptions,
-    { config, receiver, settings, heartbeatMs, integrations = 1 }: WorldOptions,
+    { config, receiver, settings, heartbeatMs, integrations = 1, writeEpisode }: WorldOptions,
   ) {
     this.#world = world;
     this.#options = options;
@@ -146,6 +148,7 @@ export class Process {
       settings: { ...SETTINGS, ...settings, ...options.settings },
       instance: { name: options.name, address: `${options.name}:9094`, version: 'test' },
       heartbeatMs,
+      writeEpisode,
       budget: new MemoryBudget(options.budgetBytes),
       localCopy: options.disk,
       observers: [

@@ -56,6 +56,10 @@ export interface Stage {
   readonly elected: () => Promise<Elected | undefined>;
   /** Elects a replica, like `tandem ha failover`. Resolves to whether dedup agreed. */
   readonly handOver: (replica: string) => Promise<boolean>;
+  /** Takes the demo's alert, like `tandem oncall ack`. Resolves to its fingerprint. */
+  readonly acknowledge: (by: string) => Promise<string>;
+  /** Asks the history who has taken the alert with a fingerprint. */
+  readonly takenBy: (fingerprint: string) => Promise<string | undefined>;
   /** Reads dedup's committed counts, like `tandem ha ledger`. */
   readonly ledger: () => Promise<readonly TallyRow[]>;
   close(): Promise<void>;
@@ -106,6 +110,8 @@ export async function buildStage(
     notifications: () => notifications,
     elected: () => electedReplica(pipeline),
     handOver: (name) => handOver(pipeline, name),
+    acknowledge: (by) => acknowledge(pipeline, by),
+    takenBy: (fingerprint) => takenBy(pipeline, fingerprint),
     ledger: () => ledgerRows(pipeline),
     close: async () => {
       await Promise.all(replicas.map((instance) => instance.kill()));
@@ -177,6 +183,25 @@ async function handOver({ log, topicPrefix, tenant }: Pipeline, replica: string)
     timeoutMs: COMMAND_TIMEOUT_MS,
   });
   return !isRefused(result);
+}
+
+async function acknowledge({ url }: Pipeline, by: string): Promise<string> {
+  const response = await fetch(`${url}/api/v2/tandem/acknowledgements`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ filter: [`alertname="${ALERT.alert}"`], by, comment: 'It is only a sale.' }),
+  });
+  if (!response.ok) throw new Error(`cannot finish the demo: ${await response.text()}`);
+  const [taken] = (await response.json()) as readonly { readonly fingerprint: string }[];
+  return taken?.fingerprint ?? '';
+}
+
+async function takenBy({ url }: Pipeline, fingerprint: string): Promise<string | undefined> {
+  const response = await fetch(`${url}/api/v2/tandem/history?fingerprint=${fingerprint}`);
+  const { episodes } = (await response.json()) as {
+    readonly episodes: readonly { readonly facts: readonly Readonly<Record<'kind' | 'who', string>>[] }[];
+  };
+  return episodes[0]?.facts.find(({ kind }) => kind === 'acknowledged')?.who;
 }
 
 async function ledgerRows({ log, topicPrefix, tenant }: Pipeline): Promise<readonly TallyRow[]> {

@@ -17,6 +17,7 @@ export interface Pace {
 /** The elected replica before a failover, after it, and once both replicas have written again. */
 export type Failover = Readonly<Record<'before' | 'after' | 'atEnd', string | undefined>>;
 
+const ON_CALL = 'Ann';
 const POLL_MS = 50;
 /** The demo fails if a step takes longer. */
 const STEP_TIMEOUT_MS = 30_000;
@@ -39,7 +40,7 @@ export class Tour {
     this.#pace = pace;
   }
 
-  /** Shows the pair, a failover, the rule and the alert. Rejects when the signal aborts. */
+  /** Shows the pair, a failover, the rule, the alert and its acknowledgement. Rejects when the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { elected, notifications, replicas } = this.#stage;
     const [a, b] = replicas;
@@ -67,6 +68,9 @@ export class Tour {
     this.#report(`the alerting rule ${ALERT.alert} kept firing through the failover, and the webhook was told`);
     this.#point('notifications', 'one notification, and why there was no other');
     this.#point(`rules/why?alert=${ALERT.alert}`, 'the values that made it fire, and the replica that sent them');
+    await look();
+
+    await this.#acknowledge(signal);
     await look();
   }
 
@@ -110,6 +114,15 @@ export class Tour {
     killed.start();
     await this.#untilOverlapping(signal);
     this.failovers.push({ before: killed.name, after, atEnd: (await this.#stage.elected())?.replica });
+  }
+
+  async #acknowledge(signal: AbortSignal): Promise<void> {
+    const { acknowledge, takenBy } = this.#stage;
+    const fingerprint = await acknowledge(ON_CALL);
+    await this.#until('the acknowledgement', async () => (await takenBy(fingerprint)) === ON_CALL, signal);
+    this.#report(`${ON_CALL} has acknowledged the alert, as "tandem oncall ack" does; reminders stop until it ends`);
+    this.#point(`alerts/${fingerprint}`, 'the alert’s own page, with who has it');
+    this.#point('history', 'its episode, with who was told and who took it');
   }
 
   async #handOver(): Promise<void> {

@@ -7,6 +7,7 @@ import { hasRollups } from '@tandem/rollup/setup';
 import type { MetricName } from '../reported-metrics.ts';
 import { type Facts, isRunning, seriesOf, type StreamService } from './facts.ts';
 import { failing } from './finding.ts';
+import { logLasting } from './log-space.ts';
 import { dropFindings, targetFindings, targetNames } from './targets.ts';
 
 /** An arrow of the stream, and what is wrong with it. */
@@ -122,7 +123,8 @@ export function targetFlow(facts: Facts, target: string): JudgedFlow & { readonl
   const [reason, remedy] = RETRY_REASONS.get((broken ?? retry)?.labels['reason'] ?? '') ?? [];
   const detail = (broken ?? failures[0])?.labels['detail'];
   const answer = detail === undefined ? '' : ` The error is: ${detail}`;
-  const ifStopped = `${remedy ?? 'Check that the target answers, and read the log of forward.'} Its samples wait in the log.${answer}`;
+  const waits = `Its samples wait in the log. ${logLasting(facts, [target])}`.trimEnd();
+  const ifStopped = `${remedy ?? 'Check that the target answers, and read the log of forward.'} ${waits}${answer}`;
   const isLimited = perSecond(seriesOf(facts.instances, 'tandem_forward_rate_limited_seconds_total', { target })) > 0.5;
   const faster = isLimited
     ? 'raise its queue_config.max_samples_per_second, which holds it back'

@@ -65,6 +65,32 @@ function describeOutage(seconds: number, stream: DoctorConfig['stream']): string
     : `${formatSeconds(retentionSeconds)}, its retention time${bySize}`;
 }
 
+/** Says roughly how long the log keeps what some stores have not taken. It is "" if that is unknown, or over. */
+export function logLasting(
+  { config: { stream }, instances }: { readonly config: DoctorConfig; readonly instances: readonly Instance[] },
+  targets: readonly string[],
+): string {
+  const worst = (name: MetricName): number =>
+    largest(targets.flatMap((target) => seriesOf(instances, name, { target }))) ?? 0;
+  const lagSeconds = worst('tandem_forward_lag_seconds');
+  const usedShare = stream.samples_retention_size === undefined ? 0 : worst('tandem_forward_retention_used_ratio');
+  const isKeptLonger = stream.driver === 'embedded' && stream.keep_backlog === true;
+  const seconds = Math.min(
+    isKeptLonger ? Infinity : stream.samples_retention_time / 1000 - lagSeconds,
+    usedShare === 0 ? Infinity : lagSeconds / usedShare - lagSeconds,
+    largest(figuresOf(instances, 'tandem_log_bridgeable_outage_seconds')) ?? Infinity,
+  );
+  return targets.length > 0 && seconds > 0 && seconds < Infinity ? `The log lasts for ${roughly(seconds)}.` : '';
+}
+
+function roughly(seconds: number): string {
+  const hours = seconds / 3600;
+  if (hours >= 30 * 24) return 'over a month';
+  if (hours >= 48) return `about ${Math.round(hours / 24)} more days`;
+  if (hours >= 2) return `about ${Math.round(hours)} more hours`;
+  return seconds < 600 ? 'less than ten more minutes' : `about ${10 * Math.round(seconds / 600)} more minutes`;
+}
+
 /** The figures are in the remedies, because a problem can become the verdict, which must not keep changing. */
 export function spaceFindings({ stream, storage }: DoctorConfig, instances: readonly Instance[]): readonly Finding[] {
   const paths = seriesOf(instances, 'tandem_log_disk_full').filter(({ value }) => value > 0);

@@ -1,13 +1,13 @@
 import { perSecond } from '@tandem/admin/status/instances';
-import type { Finding } from '@tandem/api/common';
-import { plural } from '@tandem/api/format';
 import type { Overview } from '@tandem/api/overview';
 
 import type { MetricName } from '../reported-metrics.ts';
 import { findingsOf, inOrder, openToPages } from './all-findings.ts';
 import { type Facts, isRunning, listed, seriesOf } from './facts.ts';
 import { judgeFlows } from './flows.ts';
+import { logLasting } from './log-space.ts';
 import { targetNames } from './targets.ts';
+import { verdictOf } from './verdict.ts';
 
 /** Decides how the stream does. */
 export function judgeOverview(facts: Facts): Overview {
@@ -29,8 +29,13 @@ export function judgeOverview(facts: Facts): Overview {
     alerts,
     firstSteps: senders.clusters === 0 && ingest.flow.ageSeconds === null ? firstSteps(facts) : null,
   };
+  const unchecked = uncheckedOf(facts);
+  const down = targets.filter(({ flow }) => flow.health === 'failing' && (flow.ageSeconds ?? 0) > 0);
   return {
-    verdict: verdictOf(overview, uncheckedOf(facts)),
+    verdict: verdictOf(overview, {
+      unchecked: unchecked.length === 0 ? '' : notCheckedYet(unchecked),
+      lasting: logLasting(facts, down.map(({ name }) => name)),
+    }),
     ...overview,
     findings: [...overview.findings, ...openToPages(facts)],
   };
@@ -60,24 +65,4 @@ function firstSteps({ instances, config, servesIngest }: Facts): Overview['first
   const { url } = ingest.report;
   if (sendersPort === undefined) return { ingestUrl: servesIngest ? null : url, clusterLabel, replicaLabel };
   return { ingestUrl: url.replace(/:\d+$/u, `:${sendersPort}`), clusterLabel, replicaLabel };
-}
-
-/** Screen readers announce each new sentence, so it holds no figure that keeps changing. */
-function verdictOf(
-  { findings, ingest, targets }: Omit<Overview, 'verdict'>,
-  unchecked: readonly string[],
-): Overview['verdict'] {
-  const [worst, ...others] = findings;
-  if (worst !== undefined) return { health: worst.health, sentence: withCount(worst, others.length) };
-  if (ingest.health === 'idle') return { health: 'idle', sentence: 'Tandem is running, and waits for samples.' };
-  if (unchecked.length > 0) return { health: 'idle', sentence: `Samples arrive. ${notCheckedYet(unchecked)}` };
-  const delivery =
-    targets.length === 0
-      ? 'and rules are evaluated'
-      : `and ${plural(targets.length, 'target keeps', 'targets keep')} up`;
-  return { health: 'ok', sentence: `All is well: samples arrive, ${delivery}.` };
-}
-
-function withCount({ problem }: Finding, more: number): string {
-  return more === 0 ? problem : `${problem.replace(/\.$/u, '')} (and ${plural(more, 'more finding')}).`;
 }

@@ -6,10 +6,16 @@ const ENDED_AFTER_MS = 30_000;
 /** Further findings are logged when others have ended. */
 const MAX_OPEN = 100;
 
+interface Open {
+  readonly problem: string;
+  readonly foundAtMs: number;
+  readonly seenAtMs: number;
+}
+
 /** Logs each finding when it appears and when it has ended. */
 export class FindingsLog {
   readonly #logger: Logger;
-  readonly #open = new Map<string, { readonly problem: string; readonly seenAtMs: number }>();
+  readonly #open = new Map<string, Open>();
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -24,14 +30,13 @@ export class FindingsLog {
         const fields = { problem, remedy, ...(paste === undefined ? {} : { paste }) };
         this.#logger[health === 'failing' ? 'error' : 'warn'](fields, 'problem found');
       }
-      this.#open.set(key, { problem, seenAtMs: nowMs });
+      this.#open.set(key, { problem, foundAtMs: this.#open.get(key)?.foundAtMs ?? nowMs, seenAtMs: nowMs });
     }
-    for (const [key, { problem, seenAtMs }] of this.#open) {
-      if (Math.abs(nowMs - seenAtMs) < ENDED_AFTER_MS) continue;
+    for (const [key, old] of this.#open) {
+      if (Math.abs(nowMs - old.seenAtMs) < ENDED_AFTER_MS) continue;
       this.#open.delete(key);
-      // A target that was behind has not recovered if it has now stopped, so only a subject without findings has.
-      const goesOn = findings.some((other) => subjectOf(other.problem) === subjectOf(problem));
-      this.#logger.info({ problem }, goesOn ? 'problem has changed' : 'problem has ended');
+      const goesOn = [...this.#open.values()].some((other) => other.seenAtMs === nowMs && mayReplace(other, old));
+      this.#logger.info({ problem: old.problem }, goesOn ? 'problem has changed' : 'problem has ended');
     }
   }
 
@@ -44,6 +49,17 @@ export class FindingsLog {
 /** A count of clusters, a clock's lead or a backlog's progress changes while the problem stays the same. */
 function keyOf({ health, problem }: Finding): string {
   return `${health} ${problem.replace(/^\d+ /u, '').replace(/, (?:by|and is complete up to) [^)]*/u, '')}`;
+}
+
+/**
+ * A target that was behind has not recovered if it has now stopped. Nor has a cluster, if a new finding says that no
+ * sender is heard at all. Only a new finding about another target or cluster is certainly another problem.
+ */
+function mayReplace(current: Open, old: Open): boolean {
+  const subjects = [current, old].map(({ problem }) => subjectOf(problem));
+  if (subjects[0] === subjects[1]) return true;
+  const isOtherOfKind = ['Target ', 'Cluster '].some((kind) => subjects.every((subject) => subject.startsWith(kind)));
+  return current.foundAtMs > old.seenAtMs && !isOtherOfKind;
 }
 
 /** Returns the words before the verb, such as `Target mimir` or `The log`. A problem without one is its own subject. */

@@ -47,6 +47,10 @@ const lately = (more: Record<string, string>, quiet = 10) => [{ labels: { ...lab
 const doubtful = (doubt: string, ...names: readonly string[]): MetricFields => ({
   tandem_ingest_doubtful_names: names.map((cluster) => ({ labels: { user: 't', cluster, doubt }, value: 1 })),
 });
+const firing = (counts: Partial<Facts['alerts']>): Partial<Facts> => ({
+  alerts: { firing: 1, silenced: 0, acknowledged: 0, worst: null, isCritical: false, ...counts },
+});
+
 const lost = (value: number, accuracy: string, oldest: string, newest: string): MetricFields => ({
   tandem_forward_retention_loss: [{ labels: { ...labels, accuracy, oldest, newest }, value }],
 });
@@ -98,6 +102,13 @@ function judge(facts: Partial<Facts>) {
 // prettier-ignore
 const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: string])[] = [
   ['a stream that flows', {}, WELL],
+  ['critical alerts', firing({ firing: 3, worst: { health: 'failing', count: 2, names: 'A, B' }, isCritical: true }), 'failing: 2 critical alerts fire (A, B), and 1 other. The stream is well: samples arrive, and 1 target keeps up.'],
+  ['a warning', firing({ worst: { health: 'warning', count: 1, names: 'A' } }), 'warning: 1 warning fires (A). The stream is well: samples arrive, and 1 target keeps up.'],
+  ['a dead man’s switch', firing({ worst: { health: 'idle', count: 1, names: 'Watchdog' } }), 'ok: 1 alert fires (Watchdog). The stream is well: samples arrive, and 1 target keeps up.'],
+  ['a critical alert that somebody has', firing({ acknowledged: 1, isCritical: true }), 'warning: 1 alert fires, and is acknowledged. The stream is well: samples arrive, and 1 target keeps up.'],
+  ['only silenced alerts', firing({ firing: 0, silenced: 2 }), WELL],
+  ['an alert beside a finding', { ...SILENT_PAIR, ...firing({ worst: { health: 'warning', count: 1, names: 'A' } }) }, 'failing: Cluster c has gone silent. 1 warning fires (A).'],
+  ['a dead store and a small disk', { ...running({ ...STOPPED, tandem_log_bridgeable_outage_seconds: [{ value: 4400 }] }) }, 'failing: Target store has stopped. The log lasts for about 70 more minutes.'],
   ['no target', { ...running({ tandem_forward_claimed_partitions: [] }), config: configWith([]) }, 'warning: No target is configured, so samples reach no store.'],
   ['rules in place of a target', { ...running({ tandem_forward_claimed_partitions: [] }, { services: ['ingest', 'dedup', 'rollup'] }), config: ONLY_RULES }, 'ok: All is well: samples arrive, and rules are evaluated.'],
   ['senders of which none is a pair', running({ tandem_dedup_dropped_samples_total: [] }), 'idle: Samples arrive. Not checked yet: that a pair is deduplicated.'],
@@ -138,15 +149,15 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['rollup at work on a backlog', running({ tandem_rollup_lag_seconds: [{ value: 20 }], tandem_rollup_selected_samples_total: [{ quiet: 20 }], tandem_rollup_rule_group_iterations_total: [{ quiet: 1 }] }, { services: ['ingest', 'dedup', 'forward', 'rollup'] }), WELL],
   ['rollup stopped', running({ tandem_rollup_lag_seconds: [{ value: 20 }], tandem_rollup_selected_samples_total: [{ quiet: 20 }], tandem_rollup_rule_group_iterations_total: [{ quiet: 20 }] }, { services: ['ingest', 'dedup', 'forward', 'rollup'] }), 'failing: Rollup has stopped.'],
   ['a target with nothing to send', running({ tandem_forward_samples_total: [{ labels, quiet: 500 }] }), WELL],
-  ['a target that stops', running({ ...STOPPED, tandem_forward_retries_total: [...lately({ reason: 'timeout' }, 50), ...lately({ reason: 'network' })] }), 'failing: Target store has stopped: it cannot be reached.'],
+  ['a target that stops', running({ ...STOPPED, tandem_forward_retries_total: [...lately({ reason: 'timeout' }, 50), ...lately({ reason: 'network' })] }), 'failing: Target store has stopped: it cannot be reached. The log lasts for about 6 more hours.'],
   ['a backlog just after a start', running({ ...STOPPED, tandem_forward_samples_total: [] }, { startedAtMs: NOW_MS - 3000 }), 'idle: Samples arrive. Not checked yet: that samples reach store.'],
-  ['a target that stops without a retry', running({ ...STOPPED, tandem_forward_retries_total: lately({ reason: 'network' }, 3000) }), 'failing: Target store has stopped.'],
+  ['a target that stops without a retry', running({ ...STOPPED, tandem_forward_retries_total: lately({ reason: 'network' }, 3000) }), 'failing: Target store has stopped. The log lasts for about 6 more hours.'],
   ['a target that throttles', running({ tandem_forward_lag_seconds: [{ labels, value: 61 }], tandem_forward_retries_total: lately({ reason: 'throttled' }) }), 'warning: Target store is behind: it asks Tandem to slow down.'],
   ['a path that swallows samples', behind(0, 'url: "http://vm/api/v1/import"'), 'failing: The samples for store are probably lost: /api/v1/import is VictoriaMetrics’ import of other formats, and takes no remote write; a store may answer there with success, and keep nothing.'],
   ['two names for one target', running({ tandem_forward_target_id: ['store', 'west'].map((target) => ({ labels: { target, id: 'store' } })) }), 'warning: The targets store, west have the same URL and settings, so they count as one, and share its samples.'],
   ['a broken target, before it lags', running(failure('misconfigured')), 'failing: Target store is broken: it takes no samples at this URL.'],
   ['a target that denies one tenant', running(failure('not-accepted', '403 (tenant shop)')), 'failing: Target store is broken for tenant shop: it does not accept the requests.'],
-  ['a target that denies access', running({ ...STOPPED, ...failure('not-accepted') }), 'failing: Target store is broken: it does not accept the requests.'],
+  ['a target that denies access', running({ ...STOPPED, ...failure('not-accepted') }), 'failing: Target store is broken: it does not accept the requests. The log lasts for about 6 more hours.'],
   ['Azure Monitor without a lag', behind(0, AZURE), WELL],
   ['Azure Monitor beyond its limit', behind(1201, AZURE), AZURE_GAP],
   ['a store with a token for Azure Monitor', behind(1201, 'url: "http://s", azuread: { sdk: {} }'), AZURE_GAP],
@@ -227,7 +238,7 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['the log away', { instances: [{ ...instanceOf(FLOWING), isSilent: true }], problem: { kind: 'away', message: 'm' }, errors: { pairs: 'm' }, ...SILENT_PAIR }, 'failing: The log cannot be reached.'],
   ['tandem up without the topic', UNUSABLE, WELL],
   ['a console without the topic', { ...UNUSABLE, instances: [instanceOf({}, { services: ['console'] })] }, 'warning: The reports of the services cannot be read.'],
-  ['a warning and a failure', running({ ...STOPPED, tandem_dedup_lag_seconds: [{ value: 60 }] }), 'failing: Target store has stopped (and 1 more finding).'],
+  ['a warning and a failure', running({ ...STOPPED, tandem_dedup_lag_seconds: [{ value: 60 }] }), 'failing: Target store has stopped (and 1 more finding). The log lasts for about 6 more hours.'],
 ];
 
 test.each(CASES)('the verdict on %s', (_name, facts, expected) => {

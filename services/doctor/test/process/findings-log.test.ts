@@ -61,3 +61,18 @@ test('a process that does not lead reports its own trouble, and misses no other 
     { problem: 'Ingest has refused requests or samples (too-large).' },
   ]);
 });
+
+test.each([
+  ['Cluster t/c has gone silent.', 'No sender has been heard for over two minutes.'],
+  ['Cluster t/c has gone silent.', '4 clusters have gone silent.'],
+  ['Target a has stopped.', 'No instance of forward is running, so no target receives samples.'],
+])('"%s" has not ended if "%s" takes its place', (before, after) => {
+  const lines = logged({ 0: [warning(before)], 5: [warning(after)], 30: [warning(after)] });
+  expect(lines.at(-1)).toBe(`info | problem has changed | ${before}`);
+});
+
+test('a problem ends beside another that was there all along', () => {
+  const other = warning('The log has room for less than an hour.');
+  const lines = logged({ 0: [warning('Target a is behind.'), other], 30: [other] });
+  expect(lines.at(-1)).toBe('info | problem has ended | Target a is behind.');
+});

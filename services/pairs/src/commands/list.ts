@@ -6,6 +6,7 @@ import { unpairedVerdict, type UnpairedVerdict } from '@tandem/dedup/election';
 import type { RecordReader } from '@tandem/log';
 import { type Sender, senderId } from '@tandem/records';
 
+import { withSilentReplicas } from '../clusters/gone-replicas.ts';
 import {
   type ClustersSnapshot,
   type ClusterState,
@@ -45,7 +46,7 @@ export async function listClusters(reader: RecordReader, topics: HaTopics, query
   const state = await readClusters(reader, topics.clusters);
   const matchesTenant = (entry: { readonly tenant: string }): boolean =>
     tenant === undefined || entry.tenant === tenant;
-  const clusters = state.clusters.filter(matchesTenant).filter(hasOwnSenders);
+  const clusters = state.clusters.filter(matchesTenant).filter(hasOwnSenders).map(withSilentReplicas);
   const senders = unpairedSenders(state, nowMs)
     .filter(matchesTenant)
     .map((sender) => ({ ...sender, verdict: unpairedVerdict(sender) }));

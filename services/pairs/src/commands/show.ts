@@ -9,6 +9,7 @@ import { type ClusterQuery, findCluster } from '../clusters/cluster-name.ts';
 import { type ClusterState, readClusters, type ReplicaStatus, withoutGuests } from '../clusters/read-clusters.ts';
 import { readElections } from '../clusters/read-elections.ts';
 import type { HaTopics } from '../topics.ts';
+import { withSilentReplicas } from '../clusters/gone-replicas.ts';
 import { clusterJson, verdictText } from './cluster-format.ts';
 import { electionJson, electionTable } from './election-format.ts';
 import { onTopics } from './on-topics.ts';
@@ -32,7 +33,7 @@ export async function showCluster(reader: RecordReader, topics: HaTopics, query:
   const { nowMs } = query;
   const { clusters, unreadable } = await readClusters(reader, topics.clusters);
   const name = findCluster(clusters, query);
-  const shown = clusters.filter(({ tenant, cluster }) => tenant === name.tenant && cluster === name.cluster);
+  const shown = clusters.filter(({ tenant, cluster }) => tenant === name.tenant && cluster === name.cluster).map(withSilentReplicas);
   const history = await readElections(reader, topics.elections, name);
   const elections = history.elections.slice(-SHOWN_ELECTIONS);
   const notes = [

@@ -98,6 +98,8 @@ export interface Problem {
   readonly kind: keyof typeof VERDICTS;
   /** The replica that it concerns, if any. */
   readonly replica?: string;
+  /** A replica that has stopped sending. */
+  readonly silent?: string;
   readonly aheadMs?: number;
   readonly completeMs?: number;
   /** Whether relabeling at the door could explain a silence. */
@@ -106,13 +108,14 @@ export interface Problem {
 
 export function finding(
   { tenant, cluster }: ClusterName,
-  { kind, replica, aheadMs, completeMs, mayBeRelabeled = false }: Problem,
+  { kind, replica, silent, aheadMs, completeMs, mayBeRelabeled = false }: Problem,
 ): PairFinding {
   const { health, says, remedy } = VERDICTS[kind];
   const ahead = aheadMs === undefined ? '' : `, by ${formatSpan(aheadMs)}`;
   const detail = replica === undefined ? '' : ` (${shorten(replica)}${ahead})`;
   const complete = completeMs === undefined ? '' : `, and is complete up to ${formatTime(completeMs)}`;
-  const problem = `Cluster ${shorten(tenant)}/${shorten(cluster)} has ${says}${detail}${complete}.`;
+  const lost = silent === undefined ? '' : `, and ${shorten(silent)} is silent`;
+  const problem = `Cluster ${shorten(tenant)}/${shorten(cluster)} has ${says}${detail}${lost}${complete}.`;
   const link = `#/pairs/${encodeURIComponent(tenant)}/${encodeURIComponent(cluster)}`;
   return { verdict: kind, health, problem, remedy: mayBeRelabeled ? `${remedy} ${MAYBE_RELABELED}` : remedy, link };
 }

@@ -3,6 +3,7 @@ import { REPORT_INTERVAL_MS } from '@tandem/admin/status/rate-history';
 import type { Pair, Replica } from '@tandem/api/pairs';
 import { aliveAtMs, silentAfterMs } from '@tandem/dedup/election';
 
+import { isGone, overdueAfterMs, quietLimitMs } from '../clusters/gone-replicas.ts';
 import { type ClusterState, type ReplicaStatus, withoutGuests } from '../clusters/read-clusters.ts';
 import type { SampledCluster } from '../senders/judge-senders.ts';
 import type { Relabeled } from '../senders/relabeling.ts';
@@ -38,7 +39,7 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
       : [
           ...(isSilent
             ? [absence]
-            : [...backlog(state), ...withSampled(liveProblems(state, replicas), state, circumstances)]),
+            : [...backlog(state), ...withSampled(liveProblems(state, replicas, circumstances), state, circumstances)]),
           ...electionProblems(state, circumstances),
         ];
   const findings = [...(circumstances.hasFaults ? [{ kind: 'gaps' } as const] : []), ...problems]
@@ -88,11 +89,6 @@ export function mayHavePeer(state: ClusterState | undefined, instances: readonly
   return state.replicas.filter((one) => describeReplica(one, state, false).role !== 'gone').length > 1;
 }
 
-/** A replica's longest normal pause. Senders with a long scrape interval exceed the failover timeout between scrapes. */
-function quietLimitMs({ failoverTimeoutMs, replicas }: ClusterState): number {
-  return Math.max(failoverTimeoutMs ?? 0, ...replicas.map(({ expectedStepMs }) => 2 * expectedStepMs));
-}
-
 /** A shorter backlog is over before anybody has read of it. */
 const REPORTED_BACKLOG_MS = 60_000;
 
@@ -104,20 +100,20 @@ function backlog({ behindMs: completeMs, heardAtMs }: ClusterState): readonly Pr
 
 function describeReplica(status: ReplicaStatus, state: ClusterState, isClusterSilent: boolean): Replica {
   const { replica: name, lastRecordMs: heardAtMs, lagMs, score, completeness, targetsUp } = status;
-  const isGone = isClusterSilent || (state.heardAtMs ?? 0) - heardAtMs >= quietLimitMs(state);
-  const standbyRole = isGone ? 'gone' : 'standby';
+  const isSilent = isClusterSilent || isGone(status, state);
+  const standbyRole = isSilent ? 'gone' : 'standby';
   return {
     name,
     role: name === state.replica ? 'elected' : standbyRole,
     heardAtMs: withoutGuests(state, heardAtMs),
     lagMs,
-    score: isGone ? null : score,
+    score: isSilent ? null : score,
     completeness,
     targetsUp,
   };
 }
 
-function liveProblems(state: ClusterState, replicas: readonly Replica[]): readonly Problem[] {
+function liveProblems(state: ClusterState, replicas: readonly Replica[], { elections }: Circumstances): readonly Problem[] {
   const gone = new Set(replicas.filter(({ role }) => role === 'gone').map(({ name }) => name));
   const live = state.replicas.filter(({ replica }) => !gone.has(replica));
   const problems = [...shardProblems(live), ...live.flatMap(senderProblems)];
@@ -130,7 +126,10 @@ function liveProblems(state: ClusterState, replicas: readonly Replica[]): readon
   }
   // The second replica of a new pair gets some time to appear.
   const isNew = gone.size === 0 && (state.heardAtMs ?? 0) - (state.electedAtMs ?? 0) < quietLimitMs(state);
-  return isNew ? problems : [...problems, { kind: 'no standby', replica }];
+  if (isNew) return problems;
+  // After some minutes only the last election still has the name of a replica that has died.
+  const [silent] = [...gone, elections.at(-1)?.previousReplica].filter((name) => name !== replica);
+  return [...problems, { kind: 'no standby', ...(typeof silent === 'string' ? { silent } : { replica }) }];
 }
 
 const REPORTED_WITHIN_MS = 2 * REPORT_INTERVAL_MS;
@@ -174,15 +173,12 @@ function senderProblems({ replica, verdict, aheadMs }: ReplicaStatus): readonly 
   return verdict === 'clock-ahead' ? [{ kind: 'clock ahead', replica, aheadMs }] : [];
 }
 
-/** A replica is overdue after this many of its longest pauses, and at the latest after this share of the timeout. */
-const OVERDUE_GAPS = 1.5;
+/** The elected replica is overdue at the latest after this share of the timeout. */
 const OVERDUE_SHARE = 0.6;
-const MIN_OVERDUE_MS = 2000;
 
 function isOverdue({ replicas, replica: elected, silentMs, failoverTimeoutMs }: ClusterState): boolean {
   const gapMs = replicas.find(({ replica }) => replica === elected)?.longestGapMs ?? 0;
-  const usualMs = gapMs === 0 ? Infinity : Math.max(MIN_OVERDUE_MS, OVERDUE_GAPS * gapMs);
-  return silentMs > Math.min(usualMs, OVERDUE_SHARE * (failoverTimeoutMs ?? Infinity));
+  return silentMs > Math.min(overdueAfterMs(gapMs), OVERDUE_SHARE * (failoverTimeoutMs ?? Infinity));
 }
 
 function electionProblems({ pinned, replica }: ClusterState, { elections, nowMs }: Circumstances): readonly Problem[] {

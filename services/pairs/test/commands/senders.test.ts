@@ -36,6 +36,21 @@ function senderOutput(over: Partial<Sender>): OutgoingRecord {
 }
 
 describe('sender verdicts', () => {
+  it('say that a standby is silent, although dedup’s last verdict on it is ok', async () => {
+    const heard = { a: T0 + MINUTE, b: T0 };
+    const replicas = Object.entries(heard).map(([replica, lastRecordMs]) => ({
+      replica,
+      lastRecordMs,
+      highTimestampMs: lastRecordMs,
+      health: new ReplicaLife(replica),
+    }));
+    const verdicts = replicas.map(({ replica }) => ({ replica, verdict: 'ok', aheadMs: 0 }));
+    await log.append([clusterOutput({ heardAtMs: heard.a, replicas, verdicts })]);
+    expect((await list()).text).toMatch(/ b: silent$/mu);
+    expect((await show('prod')).text).toMatch(/^b .* silent$/mu);
+    expect(parsed(await list({ json: true }))).toMatchObject([{ replicas: [{ verdict: 'ok' }, { verdict: 'silent' }] }]);
+  });
+
   it('are shown for a cluster’s replicas', async () => {
     const seen = ['a', 'b', 'c'].map((replica) => ({
       replica,

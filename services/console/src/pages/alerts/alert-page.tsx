@@ -30,10 +30,9 @@ export function AlertPage({ choice }: { readonly choice: AlertChoice }): JSX.Ele
   const view = useView('alert', choice);
   const alert = view.result ?? undefined;
   const fromLink = choice.fingerprint === undefined ? (choice as Question) : undefined;
-  // The link of an earlier episode leads to the one that fires now.
-  const question = hasRulePages() ? (ruleQuestionOf(alert?.source ?? '') ?? fromLink) : undefined;
+  const question = hasRulePages() ? (fromLink ?? ruleQuestionOf(alert?.source ?? '')) : undefined;
   const isLoading = view.result === undefined && view.error === undefined;
-  const why = useAnswer('whyAlert', isLoading || !question ? null : question);
+  const why = useAnswer('whyAlert', question ?? null);
   const sentAs = why.result?.delivery?.filter ?? undefined;
   const fingerprint = alert?.fingerprint ?? choice.fingerprint;
   const isNamed = fingerprint !== undefined || sentAs !== undefined;

@@ -52,6 +52,13 @@ const pods = (first: string, second: string): Partial<Cluster> => ({
 const judged = (verdict: string): Partial<Cluster> => ({ verdicts: [{ replica: 'b', verdict, aheadMs: 7000 }] });
 
 describe('the reader of pairs', () => {
+  it.each<[string, OutgoingRecord[]]>([
+    ['while dedup knows it', [pair({ replicas: [replica('a'), replica('b', NOW - 60_000)] })]],
+    ['after dedup has forgotten it', [pair({ replicas: [replica('a')] }), failover(NOW - 400_000)]],
+  ])('names the dead replica %s', async (_name, records) => {
+    expect((await read(records)).findings[0]?.problem).toMatch(/has only one replica that sends, and b is silent\.$/u);
+  });
+
   it.each<[string, Partial<Cluster>, string[]]>([
     ['a healthy pair', {}, []],
     ['a usual pause', { silentMs: 7000 }, []],
@@ -59,6 +66,8 @@ describe('the reader of pairs', () => {
     ['a single replica', { replicas: [replica('a')] }, ['no standby']],
     ['a single replica that has just begun', { replicas: [replica('a')], electedAtMs: NOW - 5000 }, []],
     ['a standby that is gone', { replicas: [replica('a'), replica('b', NOW - 30_000)] }, ['no standby']],
+    ['a failover from a dead replica', { electedAtMs: NOW, replicas: [replica('a'), replica('b', NOW - 10_000)] }, ['no standby']],
+    ['a handover from a live replica', { electedAtMs: NOW, replicas: [replica('a'), replica('b', NOW - 5000)] }, []],
     ['a shared name', judged('shared'), ['shared name']],
     ['other targets', judged('other-targets'), ['other targets']],
     ['two shards of the Operator', pods('prometheus-k8s-0', 'prometheus-k8s-shard-1-0'), ['several shards']],
