@@ -37,7 +37,10 @@ export async function benchEpisodes(): Promise<string> {
     try {
       const search = async (query: string): Promise<{ complete: boolean; trimmed: readonly string[] }> =>
         (await fetch(`${url}/api/v2/tandem/history${query}`)).json() as never;
-      await process.waitFor(async () => (await search('?fingerprint=0')).complete, { what: 'the history', timeoutMs: 600_000 });
+      await process.waitFor(async () => (await search('?fingerprint=0')).complete, {
+        what: 'the history',
+        timeoutMs: 600_000,
+      });
       const readSeconds = (performance.now() - beganMs) / 1000;
       let pages = 0;
       const page = async (): Promise<void> => {
@@ -50,7 +53,8 @@ export async function benchEpisodes(): Promise<string> {
       for (const [what, query] of SEARCHES) rows.push([what, ...(await measure(() => search(query), page))]);
       if ((await search('')).trimmed.length > 0) throw new Error('the history has not held all episodes');
       const memory = ((await anonymousMemoryOf(process.pid)) / MIB).toFixed(0);
-      const [, bytes] = /^tandem_alerts_history_bytes (\S+)$/mu.exec(await (await fetch(`${url}/metrics`)).text()) ?? [];
+      const [, bytes] =
+        /^tandem_alerts_history_bytes (\S+)$/mu.exec(await (await fetch(`${url}/metrics`)).text()) ?? [];
       return [
         `${EPISODES} episodes of ${ALERTS} alerts are read in ${readSeconds.toFixed(1)} s. They take ${(Number(bytes) / MIB).toFixed(0)} MiB by the history's estimate, and the process has ${memory} MiB.`,
         table(['search', 'median ms', 'longest ms', 'longest page beside it, ms'], rows),
@@ -95,12 +99,23 @@ function recordsOf(episode: number, fromMs: number): readonly OutgoingRecord[] {
   const place = { cluster: 'prod-eu', namespace: `team-${alert % 30}`, pod: `app-${alert}`, job: 'kube-state-metrics' };
   const labels = { alertname: `Alert${alert % NAMES}`, severity: 'warning', ...place };
   const startsAtMs = fromMs + Math.floor((episode / EPISODES) * DAYS * 86_400_000);
-  const begun = { labels, summary: 'The pod is restarting too often.', startsAtMs, endsAtMs: null, seenAtMs: startsAtMs };
+  const begun = {
+    labels,
+    summary: 'The pod is restarting too often.',
+    startsAtMs,
+    endsAtMs: null,
+    seenAtMs: startsAtMs,
+  };
   const endsAtMs = startsAtMs + 600_000;
   const key = alertsKey('', alert.toString(16).padStart(16, '0'));
   return [
     { ...begun, facts: [] },
     { ...begun, facts: [{ kind: 'told', who: place.namespace, comment: '' }] },
     { ...begun, endsAtMs, seenAtMs: endsAtMs, facts: [] },
-  ].map((news) => ({ topic: topicName(PREFIX, 'notifications'), partition: alert % 8, key, ...episodeRecord.encode(news) }));
+  ].map((news) => ({
+    topic: topicName(PREFIX, 'notifications'),
+    partition: alert % 8,
+    key,
+    ...episodeRecord.encode(news),
+  }));
 }

@@ -218,7 +218,9 @@ interface SilenceId {
   readonly id: string;
 }
 
-type AcknowledgementDraft = Readonly<Partial<Record<'fingerprint' | 'group' | 'name' | 'comment' | 'duration', string>>>;
+type AcknowledgementDraft = Readonly<
+  Partial<Record<'fingerprint' | 'group' | 'name' | 'comment' | 'duration', string>>
+>;
 
 export interface AcknowledgementActions {
   /**

@@ -133,7 +133,7 @@ export class DedupService implements Component {
     options.metrics.beforeRender(() => this.#collect());
     options.metrics.beforeRead(async () => {
       this.#collectGrowth();
-      metrics.waiting.set(sum(this.#processors.map(({ waitingSamples }) => waitingSamples)));
+      this.#collectWaiting();
       await Promise.all([...this.#workers].map((worker) => worker.collectLag()));
     });
   }
@@ -278,6 +278,14 @@ export class DedupService implements Component {
     metrics.waitingShards.set(sum(processors.map(({ shards }) => shards.waiting.all)));
     metrics.leasesHeld.set(leases.counts.held);
     metrics.leaseQueue.set(leases.counts.queued);
+  }
+
+  #collectWaiting(): void {
+    const { waiting, waitingByCluster } = this.#context.metrics;
+    const waits = this.#processors.flatMap(({ waits: ofPartition }) => ofPartition);
+    waiting.set(sum(waits.map(({ samples }) => samples)));
+    waitingByCluster.reset();
+    for (const { tenant: user, cluster, samples } of waits) waitingByCluster.inc({ user, cluster }, samples);
   }
 
   #collectGrowth(): void {

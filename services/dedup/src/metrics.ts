@@ -129,6 +129,12 @@ export const DEDUP_METRICS = {
     overThreads: 'sum',
     help: 'Samples that wait at a hole for a standby or for an overtaken request. A restart resumes them, but a rollback may not.',
   }),
+  waitingByCluster: gauge({
+    name: 'tandem_dedup_cluster_waiting_samples',
+    overThreads: 'sum',
+    help: 'Samples that wait, for each cluster that has some. An empty cluster stands for senders without one.',
+    labels: CLUSTER,
+  }),
   takenBack: counter({
     name: 'tandem_dedup_taken_back_samples_total',
     help: 'Always 0: samples that wait at a hole are emitted when the clock is set back.',

@@ -2,7 +2,15 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { launchTandem, runTandem, type TandemPeer, tempDir, until, Webhook, type WebhookDelivery } from '@tandem/testing';
+import {
+  launchTandem,
+  runTandem,
+  type TandemPeer,
+  tempDir,
+  until,
+  Webhook,
+  type WebhookDelivery,
+} from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
@@ -44,7 +52,7 @@ describeWithBrowser('somebody on call', () => {
       receivers: ['pager', 'chat'].map((name) => ({ name, webhook_configs: [{ url: webhook.url }] })),
     });
     await write('rules.yml', { groups: [{ name: 'api', interval: '2s', rules: [RULE] }] });
-    const users = ['ops', 'reader', 'sender'].map((user) => [user, HASH]);
+    const users = ['ops', 'reader', 'sender'].map((user) => [user, HASH] as const);
     await write('web.yml', { basic_auth_users: Object.fromEntries(users) });
     const config = `${SHARED_CONFIG}
 web: { config_file: web.yml, steering_users: [ops], sending_users: [sender], external_url: 'http://tandem.example/' }

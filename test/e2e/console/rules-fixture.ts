@@ -36,7 +36,13 @@ export function launchWithRules(dir: string, groups: readonly object[] = []): Pr
 }
 
 /** Sends `requests` from two instances of each job. The samples reach back far enough for evaluations to have them. */
-export async function writeRequests(url: string, jobs: readonly string[], tenant?: string, value = 21, credentials: Readonly<Record<string, string>> = {}): Promise<void> {
+export async function writeRequests(
+  url: string,
+  jobs: readonly string[],
+  tenant?: string,
+  value = 21,
+  credentials: Readonly<Record<string, string>> = {},
+): Promise<void> {
   const samples = [20_000, 0].map((agoMs) => ({ timestampMs: Date.now() - agoMs, value }));
   const series = jobs.flatMap((job) =>
     ['one', 'two'].map((instance) => ({

@@ -172,7 +172,8 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     method: 'DELETE',
     path: '/api/v2/tandem/acknowledgements',
     by: 'alerts',
-    answer: 'Takes back and returns those that `fingerprint`, `filter` and `group` choose. Returns 404 if there are none.',
+    answer:
+      'Takes back and returns those that `fingerprint`, `filter` and `group` choose. Returns 404 if there are none.',
   },
   {
     method: 'GET',

@@ -10,7 +10,11 @@ export interface WebhookDelivery {
   readonly sender: string;
   readonly groupKey: string;
   readonly status: 'firing' | 'resolved';
-  readonly alerts: readonly { readonly status: string; readonly labels: Readonly<Record<string, string>>; readonly generatorURL?: string }[];
+  readonly alerts: readonly {
+    readonly status: string;
+    readonly labels: Readonly<Record<string, string>>;
+    readonly generatorURL?: string;
+  }[];
   /** The arrival time, in Unix ms. */
   readonly atMs: number;
   /** The number of deliveries of the same group that were still unanswered when this one arrived. */

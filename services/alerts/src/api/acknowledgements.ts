@@ -81,7 +81,11 @@ export const postAcknowledgements: Operation = whenReady(async ({ body, signal }
   );
   const made = outcomes.flatMap((outcome) => (outcome.kind === 'set' ? (backend.silence(outcome.id) ?? []) : []));
   const failed = outcomes.find(({ kind }) => kind !== 'set');
-  if (failed === undefined) return listOf(made.flatMap((silence) => acknowledgementOf(silence) ?? []), backend);
+  if (failed === undefined)
+    return listOf(
+      made.flatMap((silence) => acknowledgementOf(silence) ?? []),
+      backend,
+    );
   const cause = 'error' in failed ? failed.error : 'it was deleted meanwhile';
   const status = failed.kind === 'log-unavailable' ? 503 : 400;
   return refuse(`${cause}; ${made.length} of ${alerts.length} alerts were taken`, status);

@@ -2,7 +2,12 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import type { LogRecord, RecordReader } from '@tandem/log';
 import { TopicFollower } from '@tandem/log/follow';
-import { decodeDecisionOutline, episodeRecord, type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
+import {
+  decodeDecisionOutline,
+  episodeRecord,
+  type NotificationDecision,
+  notificationDecisionRecord,
+} from '@tandem/records';
 import type { Supervisor } from '@tandem/runtime/lifecycle';
 import type { Metrics } from '@tandem/runtime/telemetry';
 import type { Clock } from '@tandem/runtime/time';

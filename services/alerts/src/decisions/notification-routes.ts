@@ -21,17 +21,7 @@ interface NotificationRoutesOptions {
 
 /** Relative to the route prefix. */
 const PATH = '/api/v2/tandem/notifications';
-const PARAMETERS = [
-  'receiver',
-  'group',
-  'filter',
-  'outcome',
-  'instance',
-  'since',
-  'until',
-  'limit',
-  'cursor',
-];
+const PARAMETERS = ['receiver', 'group', 'filter', 'outcome', 'instance', 'since', 'until', 'limit', 'cursor'];
 
 /** `GET /api/v2/tandem/notifications` lists decisions, newest first. Errors are JSON strings, as in API v2. */
 export function notificationRoutes(options: NotificationRoutesOptions): readonly Route[] {

@@ -46,7 +46,9 @@ export class AlertHistory {
 
   /** Estimated memory, without the facts. */
   get bytes(): number {
-    return ALERT_BYTES + Buffer.byteLength(this.#labelsJson) + Buffer.byteLength(this.summary) + this.size * ENTRY_BYTES;
+    return (
+      ALERT_BYTES + Buffer.byteLength(this.#labelsJson) + Buffer.byteLength(this.summary) + this.size * ENTRY_BYTES
+    );
   }
 
   at(index: number): Entry | undefined {

@@ -73,7 +73,12 @@ export class EpisodeIndex {
     const key = nameKey(labels);
     const known = this.#names.get(key);
     if (known !== undefined) return known;
-    const name = { alertname: labels['alertname'] ?? '', tenant: labels[TENANT_LABEL] ?? '', alerts: new Map(), bytes: 0 };
+    const name = {
+      alertname: labels['alertname'] ?? '',
+      tenant: labels[TENANT_LABEL] ?? '',
+      alerts: new Map(),
+      bytes: 0,
+    };
     this.#names.set(key, name);
     this.#count(name, NAME_BYTES + 2 * key.length);
     return name;

@@ -123,7 +123,8 @@ export class EpisodeRecorder {
     if (!this.#options.write(fingerprint, { labels, summary, startsAtMs, endsAtMs, seenAtMs, facts: news })) return;
     if (this.#options.alertOf(fingerprint) === undefined) return;
     const factKeys = knownKeys.concat(news.map(factKey));
-    if (!isStale) this.#written.set(fingerprint, { startsAtMs, endsAtMs, seenAtMs, atMs: same?.atMs ?? nowMs, factKeys });
+    if (!isStale)
+      this.#written.set(fingerprint, { startsAtMs, endsAtMs, seenAtMs, atMs: same?.atMs ?? nowMs, factKeys });
     else if (same !== undefined) this.#written.set(fingerprint, { ...same, factKeys });
   }
 }

@@ -206,7 +206,20 @@ export function createStores(
     },
   });
 
-  return { clock, supervisor, state, room, alertsTopic, writer, membership, hearing, silences, nflog, recorder, savers };
+  return {
+    clock,
+    supervisor,
+    state,
+    room,
+    alertsTopic,
+    writer,
+    membership,
+    hearing,
+    silences,
+    nflog,
+    recorder,
+    savers,
+  };
 }
 
 /** Logs a silence change with Alertmanager's message and field names, so that existing log searches work. */

@@ -23,18 +23,18 @@ beforeEach(async () => {
   await world.run(2000);
 });
 
-async function call<Body = readonly AcknowledgementView[]>(
+async function call(
   method: string,
   target: string,
   body?: object,
-): Promise<{ readonly status: number; readonly body: Body }> {
+): Promise<{ readonly status: number; readonly body: readonly AcknowledgementView[] }> {
   const api = new ApiV2('', { backend: instance.service.backend, matcherMode: 'default', version: '' });
   const answer = api.handle(requestOf(method, `/api/v2${target}`, body && { body: JSON.stringify(body) }));
   const state = { isOver: false };
   void answer.finally(() => (state.isOver = true));
   while (!state.isOver) await world.run(100);
   const { status, body: text = '' } = await answer;
-  return { status, body: JSON.parse(Buffer.from(text).toString()) as Body };
+  return { status, body: JSON.parse(Buffer.from(text).toString()) as never };
 }
 
 const holders = async (): Promise<readonly string[]> =>
@@ -53,7 +53,7 @@ describe('acknowledgements in the API', () => {
 
   it('are silences to Alertmanager’s clients, and ordinary ones once their matchers are edited', async () => {
     const [taken] = (await call('POST', PATH, { filter: ['pod="db"'], by: 'Ann', comment: 'on it' })).body;
-    const silence = (await call<{ matchers: object[] }>('GET', `/silence/${taken?.silenceID}`)).body;
+    const silence: object = (await call('GET', `/silence/${taken?.silenceID}`)).body;
     expect(silence).toMatchObject({ createdBy: 'Ann', comment: 'Acknowledged: on it' });
     const status = { state: 'suppressed', silencedBy: [taken?.silenceID] };
     expect((await call('GET', '/alerts?filter=pod%3Ddb')).body).toMatchObject([{ status }]);

@@ -61,11 +61,12 @@ describe('the history', () => {
     for (let n = 0; n < 300; n++) {
       const startsAtMs = TODAY_MS - ((n * 37) % 100) * DAY_MS - (n % 2) * 3_600_000;
       stage.write({ alertname: `A${n % 4}`, pod: `p${n % 7}`, team: n % 3 === 0 ? 'db' : 'web' }, startsAtMs);
-      if (n % 3 === 0 && startsAtMs > TODAY_MS - 80.5 * DAY_MS && startsAtMs < TODAY_MS - DAY_MS) wanted.push(startsAtMs);
+      if (n % 3 === 0 && startsAtMs > TODAY_MS - 80.5 * DAY_MS && startsAtMs < TODAY_MS - DAY_MS)
+        wanted.push(startsAtMs);
     }
     const times = `since=${(TODAY_MS - 80.5 * DAY_MS) / 1000}&until=${(TODAY_MS - DAY_MS) / 1000}`;
     const found: number[] = [];
-    for (let cursor: string | null = ''; cursor !== null; ) {
+    for (let cursor: string | null = ''; cursor !== null;) {
       const page: EpisodesView = await stage.get(`?filter=team%3Ddb&${times}&limit=7&cursor=${cursor}`);
       found.push(...page.episodes.map(({ startsAt }) => Date.parse(startsAt)));
       cursor = page.nextCursor;
@@ -85,7 +86,8 @@ describe('the history', () => {
     stage.write({ alertname: 'Old' }, TODAY_MS - 9 * DAY_MS);
     for (let n = 0; n < 1000; n++) {
       // Two instances write each end, and one of them the start.
-      for (const lastsMs of [null, 1000, 1000]) stage.write({ alertname: 'Flaps' }, TODAY_MS - DAY_MS + n * 5000, lastsMs);
+      for (const lastsMs of [null, 1000, 1000])
+        stage.write({ alertname: 'Flaps' }, TODAY_MS - DAY_MS + n * 5000, lastsMs);
     }
     expect((await stage.get('?filter=alertname%3DFlaps')).episodes).toHaveLength(MAX_ENTRIES_A_DAY);
     expect((await stage.get<NoisiestView>('/noisiest')).names).toMatchObject([
@@ -101,12 +103,21 @@ describe('the history', () => {
     const { episodes, trimmed } = await stage.get('?limit=1000');
     expect(trimmed).toEqual(['Ids']);
     expect(episodes.length).toBeLessThan(300);
-    expect([episodes[0]?.labels, episodes.at(-1)?.labels]).toEqual([{ alertname: 'Ids', id: '1999' }, { alertname: 'Calm' }]);
+    expect([episodes[0]?.labels, episodes.at(-1)?.labels]).toEqual([
+      { alertname: 'Ids', id: '1999' },
+      { alertname: 'Calm' },
+    ]);
   });
 
   it('stops writing a name for the day when it has had its bytes, and goes on with the others', async () => {
     const stage = new Stage();
-    const episode = { labels: { alertname: 'Huge' }, summary: 'x'.repeat(500_000), endsAtMs: null, seenAtMs: 0, facts: [] };
+    const episode = {
+      labels: { alertname: 'Huge' },
+      summary: 'x'.repeat(500_000),
+      endsAtMs: null,
+      seenAtMs: 0,
+      facts: [],
+    };
     for (let n = 0; n < 40; n++) {
       stage.history.write('0'.repeat(16), { ...episode, startsAtMs: n });
       await stage.history.read();

@@ -55,7 +55,8 @@ class Story {
     await this.backendAt(time);
     const searched = { names: this.#index.names(), hasAlert: () => true };
     const { episodes } = await searchEpisodes(searched, { matchers: [], sinceMs: 0, untilMs: Infinity, limit: 1000 });
-    const seconds = (text: string | null): string => (text === null ? '' : String((Date.parse(text) - START_MS) / 1000));
+    const seconds = (text: string | null): string =>
+      text === null ? '' : String((Date.parse(text) - START_MS) / 1000);
     return episodes
       .map(({ labels, startsAt, endsAt, facts }) =>
         [`${labels['alertname']} ${seconds(startsAt)}..${seconds(endsAt)}`, ...facts.map(describeFact)].join(', '),

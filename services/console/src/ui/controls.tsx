@@ -104,21 +104,21 @@ export function Confirm({ verb, title, run, whyNot, children }: ConfirmProps): J
         {verb}
       </button>
       <dialog ref={dialog} aria-labelledby={id} onClose={() => setOpen(false)}>
-{isOpen && (
-        <form class="stack" onSubmit={submit}>
-          <h2 id={id}>{title}</h2>
-          {children}
-          {error !== undefined && <Problem>{error}</Problem>}
-          <div class="row end">
-            <button type="button" onClick={() => dialog.current?.close()}>
-              Cancel
-            </button>
-            <button type="submit" class="primary" aria-busy={isRunning}>
-              {isRunning ? 'Working…' : verb}
-            </button>
-          </div>
-        </form>
-)}
+        {isOpen && (
+          <form class="stack" onSubmit={submit}>
+            <h2 id={id}>{title}</h2>
+            {children}
+            {error !== undefined && <Problem>{error}</Problem>}
+            <div class="row end">
+              <button type="button" onClick={() => dialog.current?.close()}>
+                Cancel
+              </button>
+              <button type="submit" class="primary" aria-busy={isRunning}>
+                {isRunning ? 'Working…' : verb}
+              </button>
+            </div>
+          </form>
+        )}
       </dialog>
     </>
   );

@@ -30,6 +30,13 @@ interface RecalledRequest extends RequestTimes {
   readonly isUnordered: boolean;
 }
 
+/** The samples of a cluster that wait. */
+export interface ClusterWait {
+  readonly tenant: string;
+  readonly cluster: string;
+  readonly samples: number;
+}
+
 /**
  * Puts the samples of senders without a replica in order, while they catch up after a pause (SPEC.md,
  * "Overtaken requests"). It stores nothing: a recent sample waits exactly if it is newer than the last of its series.
@@ -52,8 +59,8 @@ export class UnpairedOrder {
     return undefined;
   }
 
-  get waitingSamples(): number {
-    return [...this.#byKey.values()].reduce((sum, { samples }) => sum + samples, 0);
+  get waits(): readonly ClusterWait[] {
+    return [...this.#byKey.values()];
   }
 
   holds(): Iterable<WatermarkHold> {
@@ -89,7 +96,9 @@ export class UnpairedOrder {
 
   #withGate<Result>(entry: ReplicaRecord, mayOvertake: boolean, use: (gate: OrderGate) => Result): Result {
     const key = tableKeyOf(entry.record.key);
-    const waiting = this.#byKey.get(key) ?? new WaitingSamples(entry.headers.tenant);
+    const waiting =
+      this.#byKey.get(key) ??
+      new WaitingSamples(entry.headers.tenant, entry.headers.pair?.cluster ?? entry.headers.agent ?? '');
     const isFirst = waiting.samples === 0;
     const result = use(new OrderGate(this.#options.state.index.table(key), waiting, entry, mayOvertake));
     if (isFirst && waiting.samples > 0) {

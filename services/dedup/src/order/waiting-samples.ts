@@ -89,14 +89,17 @@ export interface WaitingRecord {
 /** The samples of one key that wait for requests which they may have overtaken. */
 export class WaitingSamples {
   readonly tenant: string;
+  /** That of the first record, or "". */
+  readonly cluster: string;
   /** By offset, ascending. */
   readonly records = new Map<number, WaitingRecord>();
   samples = 0;
   /** By the upper half of their fingerprint. */
   readonly #series = new Map<number, readonly WaitingSeries[]>();
 
-  constructor(tenant: string) {
+  constructor(tenant: string, cluster: string) {
     this.tenant = tenant;
+    this.cluster = cluster;
   }
 
   *series(): Generator<WaitingSeries> {

@@ -8,7 +8,7 @@ import type { JudgedRecord } from '../election/election-table.ts';
 import { PartitionMerges } from '../merge/partition-merges.ts';
 import type { StreamMerge } from '../merge/stream-merge.ts';
 import { clusterStream, type StreamState } from '../merge/stream.ts';
-import { UnpairedOrder } from '../order/unpaired-order.ts';
+import { type ClusterWait, UnpairedOrder } from '../order/unpaired-order.ts';
 import {
   type FilterState,
   type OutputOptions,
@@ -120,7 +120,16 @@ export class PartitionProcessor {
 
   /** The number of samples that are behind the committed position and have yet to be emitted. */
   get waitingSamples(): number {
-    return this.merges.all.reduce((sum, { heldSamples }) => sum + heldSamples, this.order.waitingSamples);
+    return this.waits.reduce((sum, { samples }) => sum + samples, 0);
+  }
+
+  /** The same by cluster. A cluster can occur several times. */
+  get waits(): readonly ClusterWait[] {
+    const merges = this.merges.all.filter(({ heldSamples }) => heldSamples > 0);
+    return [
+      ...merges.map(({ state, heldSamples }) => ({ ...state.stream.name, samples: heldSamples })),
+      ...this.order.waits,
+    ];
   }
 
   get shardStatuses(): readonly ShardStatus[] {

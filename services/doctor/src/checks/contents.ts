@@ -2,6 +2,7 @@
 import { within } from '@tandem/admin/deadline';
 import { groupBy } from '@tandem/admin/group-by';
 import { embeddedDriverOf } from '@tandem/admin/log/embedded';
+import { shorten } from '@tandem/admin/text/words';
 import type { Finding } from '@tandem/api/common';
 import { formatSeconds, plural } from '@tandem/api/format';
 import type { Pair } from '@tandem/api/pairs';
@@ -11,7 +12,7 @@ import { haTopics, PairsReader, type PairsSnapshot } from '@tandem/pairs';
 
 import { withContext } from '../context.ts';
 import { findingsOf, inOrder, openToPages } from '../findings/all-findings.ts';
-import { type Facts, reportedFacts, seriesOf } from '../findings/facts.ts';
+import { type Facts, listed, reportedFacts, seriesOf } from '../findings/facts.ts';
 import { judgeFlows } from '../findings/flows.ts';
 import { clockFindings, instanceClockFindings } from '../findings/instances.ts';
 import { spaceFacts, spaceFindings } from '../findings/log-space.ts';
@@ -168,9 +169,17 @@ export function judgeSamples(facts: Facts): Outcome {
     targetNames(facts).length > 0
       ? 'seen to arrive, be deduplicated and be taken by every target'
       : 'seen to arrive and be deduplicated; no target is configured';
-  const waiting = seriesOf(facts.instances, 'tandem_dedup_waiting_samples').reduce((sum, { value }) => sum + value, 0);
-  const note = waiting === 0 ? '' : `; dedup holds ${plural(waiting, 'sample')} at holes, which a rollback may lose`;
-  return { summary: summary + note, findings: [] };
+  return { summary: summary + waitingNote(facts), findings: [] };
+}
+
+function waitingNote({ instances }: Facts): string {
+  const waiting = seriesOf(instances, 'tandem_dedup_waiting_samples').reduce((sum, { value }) => sum + value, 0);
+  if (waiting === 0) return '';
+  const clusters = seriesOf(instances, 'tandem_dedup_cluster_waiting_samples').map(
+    ({ labels: { user = '', cluster = '' } }) => (cluster === '' ? `tenant ${user}` : `${user}/${shorten(cluster)}`),
+  );
+  const whose = clusters.length === 0 ? '' : ` of ${listed(clusters)}`;
+  return `; dedup holds ${plural(waiting, 'sample')}${whose} at holes, which a rollback may lose`;
 }
 
 export function judgeClocks({ instances }: Facts, offsetMs: number | undefined, pairs: readonly Pair[]): Outcome {

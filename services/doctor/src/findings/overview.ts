@@ -34,7 +34,10 @@ export function judgeOverview(facts: Facts): Overview {
   return {
     verdict: verdictOf(overview, {
       unchecked: unchecked.length === 0 ? '' : notCheckedYet(unchecked),
-      lasting: logLasting(facts, down.map(({ name }) => name)),
+      lasting: logLasting(
+        facts,
+        down.map(({ name }) => name),
+      ),
     }),
     ...overview,
     findings: [...overview.findings, ...openToPages(facts)],

@@ -52,3 +52,14 @@ test.each([
   const facts = reportedFacts(config, { instances: [instance], problem: null, recent: () => [] });
   expect(checkOf('samples', judgeSamples(facts)).state).toBe(state);
 });
+
+test('the cluster whose samples wait in dedup is named', () => {
+  const instance = instanceOf({
+    tandem_ingest_samples_total: [{ value: 10, quiet: 0 }],
+    tandem_dedup_dropped_samples_total: [{ labels: { reason: 'standby' }, value: 5, quiet: 0 }],
+    tandem_dedup_waiting_samples: [{ value: 7 }],
+    tandem_dedup_cluster_waiting_samples: [{ labels: { user: 't', cluster: 'prod' }, value: 7 }],
+  });
+  const facts = reportedFacts(configFromText(''), { instances: [instance], problem: null, recent: () => [] });
+  expect(checkOf('samples', judgeSamples(facts)).summary).toContain('dedup holds 7 samples of t/prod at holes');
+});

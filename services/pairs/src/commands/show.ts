@@ -33,7 +33,9 @@ export async function showCluster(reader: RecordReader, topics: HaTopics, query:
   const { nowMs } = query;
   const { clusters, unreadable } = await readClusters(reader, topics.clusters);
   const name = findCluster(clusters, query);
-  const shown = clusters.filter(({ tenant, cluster }) => tenant === name.tenant && cluster === name.cluster).map(withSilentReplicas);
+  const shown = clusters
+    .filter(({ tenant, cluster }) => tenant === name.tenant && cluster === name.cluster)
+    .map(withSilentReplicas);
   const history = await readElections(reader, topics.elections, name);
   const elections = history.elections.slice(-SHOWN_ELECTIONS);
   const notes = [

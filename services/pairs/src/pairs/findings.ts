@@ -57,6 +57,11 @@ const VERDICTS = {
     remedy:
       'A backlog is being sent, and later samples follow. If it does not shrink, check the link and queue_config.',
   },
+  waiting: {
+    health: 'warning',
+    says: 'samples that wait in dedup for a late request or a standby',
+    remedy: 'Its backlog has arrived. Dedup passes them on by itself, usually within 70 seconds or dedup.seam_window.',
+  },
   overdue: {
     health: 'warning',
     says: 'an elected replica that is overdue',

@@ -18,6 +18,8 @@ interface Circumstances extends ClusterElections {
   /** What ingest's samples show, minutes before dedup's verdicts do. */
   readonly sampled: SampledCluster | undefined;
   readonly relabeled: Relabeled;
+  /** Whether dedup reports that some of its samples wait. */
+  readonly hasWaiting: boolean;
   readonly nowMs: number;
 }
 
@@ -39,7 +41,10 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
       : [
           ...(isSilent
             ? [absence]
-            : [...backlog(state), ...withSampled(liveProblems(state, replicas, circumstances), state, circumstances)]),
+            : [
+                ...backlog(state, circumstances),
+                ...withSampled(liveProblems(state, replicas, circumstances), state, circumstances),
+              ]),
           ...electionProblems(state, circumstances),
         ];
   const findings = [...(circumstances.hasFaults ? [{ kind: 'gaps' } as const] : []), ...problems]
@@ -92,10 +97,12 @@ export function mayHavePeer(state: ClusterState | undefined, instances: readonly
 /** A shorter backlog is over before anybody has read of it. */
 const REPORTED_BACKLOG_MS = 60_000;
 
-function backlog({ behindMs: completeMs, heardAtMs }: ClusterState): readonly Problem[] {
-  return completeMs === null || (heardAtMs ?? 0) - completeMs < REPORTED_BACKLOG_MS
-    ? []
-    : [{ kind: 'behind', completeMs }];
+/** Once the elected replica sends the present again, a cluster is behind only by what dedup holds of it. */
+function backlog(state: ClusterState, { hasWaiting }: Circumstances): readonly Problem[] {
+  const { behindMs: completeMs, heardAtMs, replicas } = state;
+  if (completeMs === null || (heardAtMs ?? 0) - completeMs < REPORTED_BACKLOG_MS) return [];
+  const lagMs = replicas.find(({ replica }) => replica === state.replica)?.lagMs ?? Infinity;
+  return [{ kind: hasWaiting && lagMs < REPORTED_BACKLOG_MS / 2 ? 'waiting' : 'behind', completeMs }];
 }
 
 function describeReplica(status: ReplicaStatus, state: ClusterState, isClusterSilent: boolean): Replica {
@@ -113,7 +120,11 @@ function describeReplica(status: ReplicaStatus, state: ClusterState, isClusterSi
   };
 }
 
-function liveProblems(state: ClusterState, replicas: readonly Replica[], { elections }: Circumstances): readonly Problem[] {
+function liveProblems(
+  state: ClusterState,
+  replicas: readonly Replica[],
+  { elections }: Circumstances,
+): readonly Problem[] {
   const gone = new Set(replicas.filter(({ role }) => role === 'gone').map(({ name }) => name));
   const live = state.replicas.filter(({ replica }) => !gone.has(replica));
   const problems = [...shardProblems(live), ...live.flatMap(senderProblems)];

@@ -1,6 +1,6 @@
 import { type AdminContext, oncePerProcess } from '@tandem/admin/context';
 import { readTopic } from '@tandem/admin/read-topic';
-import type { Instance, Instances } from '@tandem/admin/status/instances';
+import { type Instance, type Instances, seriesOf } from '@tandem/admin/status/instances';
 import { counted } from '@tandem/admin/text/words';
 import type { Finding } from '@tandem/api/common';
 import type { Pair, PairAudit } from '@tandem/api/pairs';
@@ -165,6 +165,11 @@ function judgeAll(
     mayHavePeer(states.get(clusterIdOf(tenant, cluster ?? '')), instances, nowMs),
   );
   const relabeled = relabeledOf(instances);
+  const waiting = new Set(
+    seriesOf(instances, 'tandem_dedup_cluster_waiting_samples').map(({ labels: { user = '', cluster = '' } }) =>
+      clusterIdOf(user, cluster),
+    ),
+  );
   const pairs = [...states.values()].filter(hasOwnSenders).map((state) => {
     const everyMs = recordedEveryMs.get(state.partition) ?? updateIntervalMs();
     return judgePair(state, {
@@ -173,6 +178,7 @@ function judgeAll(
       hasFaults: audits.hasFaults(state),
       sampled: sampled.of(state),
       relabeled,
+      hasWaiting: waiting.has(clusterIdOf(state.tenant, state.cluster)),
       nowMs,
     });
   });

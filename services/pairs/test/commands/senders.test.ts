@@ -48,7 +48,9 @@ describe('sender verdicts', () => {
     await log.append([clusterOutput({ heardAtMs: heard.a, replicas, verdicts })]);
     expect((await list()).text).toMatch(/ b: silent$/mu);
     expect((await show('prod')).text).toMatch(/^b .* silent$/mu);
-    expect(parsed(await list({ json: true }))).toMatchObject([{ replicas: [{ verdict: 'ok' }, { verdict: 'silent' }] }]);
+    expect(parsed(await list({ json: true }))).toMatchObject([
+      { replicas: [{ verdict: 'ok' }, { verdict: 'silent' }] },
+    ]);
   });
 
   it('are shown for a cluster’s replicas', async () => {

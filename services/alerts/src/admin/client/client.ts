@@ -103,7 +103,10 @@ export function alertCounts(context: ClientContext): Promise<AlertCounts | null>
       firing: firing.length,
       silenced: alerts.filter(({ state }) => state === 'silenced').length,
       acknowledged: firing.length - free.length,
-      worst: free.length === 0 ? null : { health: healthOf(rank), count: worst.length, names: firstFew(names.map(shorten), 3) },
+      worst:
+        free.length === 0
+          ? null
+          : { health: healthOf(rank), count: worst.length, names: firstFew(names.map(shorten), 3) },
       isCritical: firing.some((alert) => alert.rank === 0),
     };
   });

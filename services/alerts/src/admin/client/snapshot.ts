@@ -35,7 +35,11 @@ export interface Snapshot {
 /** The usual values of the label `severity`, worst first. Any other ranks below them. */
 const SEVERITIES = [/^(?:critical|page|fatal|emergency|error|high)$/iu, /^(?:warning|warn|major|medium)$/iu];
 
-export async function snapshotOf(views: readonly GroupView[], acknowledgements: readonly AcknowledgementView[], signal: AbortSignal): Promise<Snapshot> {
+export async function snapshotOf(
+  views: readonly GroupView[],
+  acknowledgements: readonly AcknowledgementView[],
+  signal: AbortSignal,
+): Promise<Snapshot> {
   const taken = new Map(acknowledgements.map((one) => [one.silenceID, one]));
   const groups: KnownGroup[] = [];
   const alerts = new Map<string, KnownAlert>();

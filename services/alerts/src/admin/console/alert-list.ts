@@ -64,7 +64,8 @@ class Selection {
         this.#count(alert);
         if (this.#shown.has(alert.state)) alerts.push(alert);
       }
-      if (alerts[0] !== undefined) this.groups.push({ ...group, alerts, worst: alerts[0], free: group.alerts.filter(isFree).length });
+      if (alerts[0] !== undefined)
+        this.groups.push({ ...group, alerts, worst: alerts[0], free: group.alerts.filter(isFree).length });
     }
   }
 

@@ -48,7 +48,10 @@ function Group({ group, onMore }: GroupProps): JSX.Element {
             {plural(total, 'alert')} → <bdi>{receiver}</bdi>
           </span>
           {group.free > 0 && (
-            <Acknowledge verb={group.free === 1 ? 'Acknowledge' : `Acknowledge ${group.free}`} chosen={{ group: group.id }} />
+            <Acknowledge
+              verb={group.free === 1 ? 'Acknowledge' : `Acknowledge ${group.free}`}
+              chosen={{ group: group.id }}
+            />
           )}
           {single === undefined && group.labels.length > 0 && (
             <a href={linkTo(['silences', 'new'], { filter: group.filter })}>Silence all</a>

@@ -1,5 +1,5 @@
 // The page of one alert. What somebody on call needs comes first, so that it fits a phone's first screen.
-import { type AlertChoice, type AlertDetail, ruleQuestionOf } from '@tandem/api/alerts';
+import { type AlertChoice, type AlertDetail, type Annotation, ruleQuestionOf } from '@tandem/api/alerts';
 import type { Health } from '@tandem/api/common';
 import type { Episode } from '@tandem/api/history';
 import type { AlertWhy } from '@tandem/api/why';
@@ -24,6 +24,9 @@ type Question = Readonly<Record<string, string>>;
 type Pairs = readonly (readonly [name: string, value: string, ...unknown[]])[];
 
 const REPEAT_MS = 3000;
+/** Longer texts would push the buttons off the first screen. They are shown whole further down. */
+const MAX_TITLE = 60;
+const MAX_SUMMARY = 240;
 
 /** The link of a rule's alert has the question about its rule, and any other has the alert's fingerprint. */
 export function AlertPage({ choice }: { readonly choice: AlertChoice }): JSX.Element {
@@ -41,15 +44,20 @@ export function AlertPage({ choice }: { readonly choice: AlertChoice }): JSX.Ele
   const [latest] = history.result?.episodes ?? [];
   const labels: Pairs = alert?.labels ?? latest?.labels ?? why.result?.alert?.labels ?? [];
   const filter = alert?.filter ?? (latest && `{${latest.labels.map(([, , matcher]) => matcher).join(', ')}}`);
+  const name = labels.find(([label]) => label === 'alertname')?.[1] ?? fromLink?.['alert'] ?? 'Alert';
   const isKnown = !isLoading && (isNamed ? isSettled(history) : question === undefined || isSettled(why));
   return (
-    <Page title={labels.find(([name]) => name === 'alertname')?.[1] ?? fromLink?.['alert'] ?? 'Alert'}>
+    <Page title={cut(name, MAX_TITLE)}>
       {view.error !== undefined && <Problem>Whether it still fires is not known: {view.error}</Problem>}
       {alert !== undefined && <Firing alert={alert} />}
       {alert === undefined && view.error === undefined && (
-        <WhenLoaded view={isKnown ? { result: true } : {}}>{() => <Past latest={latest} why={why.result} />}</WhenLoaded>
+        <WhenLoaded view={isKnown ? { result: true } : {}}>
+          {() => <Past latest={latest} why={why.result} />}
+        </WhenLoaded>
       )}
-      {why.result?.runs.map((run, index) => <Plot key={index} {...run} />)}
+      {why.result?.runs.map((run, index) => (
+        <Plot key={index} {...run} />
+      ))}
       {labels.length > 0 && <Details labels={labels} alert={alert} />}
       {filter !== undefined && <Told filter={filter} />}
       {history.error !== undefined && <Problem>{history.error}</Problem>}
@@ -62,6 +70,14 @@ export function AlertPage({ choice }: { readonly choice: AlertChoice }): JSX.Ele
       {question && <WhenLoaded view={why}>{(answer) => <Steps {...answer} />}</WhenLoaded>}
     </Page>
   );
+}
+
+function cut(text: string, length: number): string {
+  return text.length <= length ? text : `${text.slice(0, length).replace(/\s\S*$/u, '')}…`;
+}
+
+function runbookOf({ annotations }: AlertDetail): Annotation | undefined {
+  return annotations.find(([name, value]) => /^runbook/iu.test(name) && isWebAddress(value));
 }
 
 function isSettled({ result, error }: Loaded<unknown>): boolean {
@@ -81,7 +97,7 @@ function Banner({ health, state, summary = '', children }: BannerProps): JSX.Ele
       <p class="alert-state">{state}</p>
       {summary !== '' && (
         <p class="annotation">
-          <LinkedText text={summary} />
+          <LinkedText text={cut(summary, MAX_SUMMARY)} />
         </p>
       )}
       {children}
@@ -92,7 +108,7 @@ function Banner({ health, state, summary = '', children }: BannerProps): JSX.Ele
 function Firing({ alert }: { readonly alert: AlertDetail }): JSX.Element {
   const { severity, startsAtMs, annotations, acknowledgement, fingerprint, filter, group } = alert;
   const texts = new Map(annotations);
-  const runbook = annotations.find(([name, value]) => /^runbook/iu.test(name) && isWebAddress(value))?.[1];
+  const runbook = runbookOf(alert)?.[1];
   const state = (
     <>
       Firing{severity.label !== null && <bdi>, {severity.label[1]}</bdi>}{' '}
@@ -112,8 +128,14 @@ function Firing({ alert }: { readonly alert: AlertDetail }): JSX.Element {
       <div class="row">
         {acknowledgement === null && <Acknowledge verb="Acknowledge" chosen={{ fingerprint }} />}
         {acknowledgement !== null && <TakeBack fingerprint={fingerprint} />}
-        {runbook !== undefined && <WebLink to={runbook} isButton>Runbook</WebLink>}
-        <a class="button" href={linkTo(['silences', 'new'], { filter })}>Silence</a>
+        {runbook !== undefined && (
+          <WebLink to={runbook} isButton>
+            Runbook
+          </WebLink>
+        )}
+        <a class="button" href={linkTo(['silences', 'new'], { filter })}>
+          Silence
+        </a>
         {group !== null && <Acknowledge verb={`Acknowledge all ${group.free}`} chosen={{ group: group.id }} />}
       </div>
     </Banner>
@@ -121,10 +143,17 @@ function Firing({ alert }: { readonly alert: AlertDetail }): JSX.Element {
 }
 
 /** An alert that the service does not list is called resolved only if its end is on record. */
-function Past({ latest, why }: { readonly latest: Episode | undefined; readonly why: AlertWhy | undefined }): JSX.Element {
+function Past({
+  latest,
+  why,
+}: {
+  readonly latest: Episode | undefined;
+  readonly why: AlertWhy | undefined;
+}): JSX.Element {
   const ofRule = why?.alert ?? undefined;
   const summary = latest?.summary ?? ofRule?.summary;
-  const endedAtMs = latest === undefined ? (ofRule?.endedAtMs ?? null) : latest.state === 'resolved' ? latest.endsAtMs : null;
+  const endedAtMs =
+    latest === undefined ? (ofRule?.endedAtMs ?? null) : latest.state === 'resolved' ? latest.endsAtMs : null;
   if (endedAtMs !== null) {
     const state = (
       <>
@@ -159,10 +188,13 @@ function Past({ latest, why }: { readonly latest: Episode | undefined; readonly 
 
 function Details({ labels, alert }: { readonly labels: Pairs; readonly alert: AlertDetail | undefined }): JSX.Element {
   const source = alert?.source ?? '';
+  const runbook = alert && runbookOf(alert);
+  const isAbove = ([name, value]: Pairs[number]): boolean =>
+    (name === 'alertname' && value.length <= MAX_TITLE) || (name === 'summary' && value.length <= MAX_SUMMARY);
   return (
     <div class="flowing">
-      <Labels labels={labels.flatMap(([name, value]) => (name === 'alertname' ? [] : [[name, value] as const]))} />
-      <Annotations annotations={alert?.annotations.filter(([name]) => name !== 'summary') ?? []} />
+      <Labels labels={labels.filter((label) => !isAbove(label)).map(([name, value]) => [name, value] as const)} />
+      <Annotations annotations={alert?.annotations.filter((one) => one !== runbook && !isAbove(one)) ?? []} />
       {isWebAddress(source) && ruleQuestionOf(source) === undefined && <WebLink to={source}>Source</WebLink>}
     </div>
   );
@@ -177,7 +209,7 @@ function Told({ filter }: { readonly filter: string }): JSX.Element {
           list === null || list.decisions.length === 0 ? (
             <p class="muted">No decision names this alert yet.</p>
           ) : (
-            <ol class="decisions">
+            <ol class="decisions of-alert">
               {list.decisions.map((decision, index) => (
                 <DecisionRow key={index} decision={{ ...decision, groupLabels: [] }} />
               ))}

@@ -97,7 +97,13 @@ function Episodes(search: Search): JSX.Element {
   );
 }
 
-const FIGURES = { Episodes: 'episodes', Alerts: 'alerts', Told: 'told', Acknowledged: 'acknowledged', Silenced: 'silenced' } as const;
+const FIGURES = {
+  Episodes: 'episodes',
+  Alerts: 'alerts',
+  Told: 'told',
+  Acknowledged: 'acknowledged',
+  Silenced: 'silenced',
+} as const;
 
 function Noisiest(search: Search): JSX.Element {
   type Row = NoisyList['names'][number];
@@ -111,7 +117,11 @@ function Noisiest(search: Search): JSX.Element {
         </a>
       ),
     },
-    ...Object.entries(FIGURES).map(([name, key]) => ({ name, isNumeric: true, cell: (row: Row) => formatCount(row[key]) })),
+    ...Object.entries(FIGURES).map(([name, key]) => ({
+      name,
+      isNumeric: true,
+      cell: (row: Row) => formatCount(row[key]),
+    })),
   ];
   return (
     <Listed view={useAnswer('noisiest', { ...search }, REPEAT_MS)}>

@@ -15,8 +15,7 @@ export function OverviewPage(): JSX.Element {
         {(overview) => (
           <>
             <p class={`verdict notice ${overview.verdict.health}`} role="status">
-              {overview.verdict.sentence}{' '}
-              {(overview.alerts?.firing ?? 0) > 0 && <a href="#/alerts">Show the alerts</a>}
+              {overview.verdict.sentence} {(overview.alerts?.firing ?? 0) > 0 && <a href="#/alerts">Show the alerts</a>}
             </p>
             {overview.findings.length > 0 && (
               <Card title="Needs attention">
@@ -148,7 +147,12 @@ function Tiles({ senders, rollup, alerts }: Overview): JSX.Element {
     ...(alerts === null
       ? []
       : [
-          { name: 'Firing alerts', count: alerts.firing, link: '#/alerts', health: alerts.isCritical ? 'failing' : alerts.worst?.health },
+          {
+            name: 'Firing alerts',
+            count: alerts.firing,
+            link: '#/alerts',
+            health: alerts.isCritical ? 'failing' : alerts.worst?.health,
+          },
           { name: 'Silenced alerts', count: alerts.silenced, link: '#/silences' },
         ]),
     ...(rollup === null ? [] : [{ name: 'Series read by rules', count: rollup.series, link: '#/rules' }]),

@@ -42,7 +42,10 @@ export function Ledger({ history: { ledger, range } }: { readonly history: PairH
   return (
     <>
       <Table label={`Samples in ${range}`} columns={COLUMNS} rows={ledger} />
-      <small class="muted">Samples are filled in at elections and into holes. They were dropped at first and emitted later, so they count as both.</small>
+      <small class="muted">
+        Samples are filled in at elections and into holes. They were dropped at first and emitted later, so they count
+        as both.
+      </small>
     </>
   );
 }

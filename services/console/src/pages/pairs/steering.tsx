@@ -109,10 +109,10 @@ function Choice({ pair, replicas }: { readonly pair: Pair; readonly replicas: re
 function Reason(): JSX.Element {
   return (
     <>
-    <Field label="Reason, which is recorded with your name">
-      <input name="why" required maxLength={500} autocomplete="off" />
-    </Field>
-<NameField label="Name" />
-</>
+      <Field label="Reason, which is recorded with your name">
+        <input name="why" required maxLength={500} autocomplete="off" />
+      </Field>
+      <NameField label="Name" />
+    </>
   );
 }

@@ -31,25 +31,25 @@ export function Plot(run: RuleRun): JSX.Element | null {
       <rect class={health} x={scale.x(startMs)} width={scale.x(endMs ?? toMs) - scale.x(startMs)} y={0} height={100} />
     );
   return (
-      <div class="graph">
-        <div class="graph-values">
-          {[scale.high, scale.low].map((value) => (
-            <span key={value}>{Number(value.toPrecision(6))}</span>
-          ))}
-        </div>
-        <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label="A graph of the rule’s values">
-          {episodes.map(({ activeAtMs, endedAtMs }) => band('warning', activeAtMs, endedAtMs))}
-          {episodes.map(({ firedAtMs, endedAtMs }) => band('failing', firedAtMs, endedAtMs))}
-          {threshold && <path class="threshold" d={`M0 ${scale.y(threshold.value)}H100`} />}
-          {series.map((each, index) => (
-            <path key={each.name} class={`series-${index}`} d={pathOf(each, scale, stepMs)} />
-          ))}
-        </svg>
-        <div class="graph-times">
-          <ClockTime timeMs={fromMs} />
-          <ClockTime timeMs={toMs} />
-        </div>
+    <div class="graph">
+      <div class="graph-values">
+        {[scale.high, scale.low].map((value) => (
+          <span key={value}>{Number(value.toPrecision(6))}</span>
+        ))}
       </div>
+      <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label="A graph of the rule’s values">
+        {episodes.map(({ activeAtMs, endedAtMs }) => band('warning', activeAtMs, endedAtMs))}
+        {episodes.map(({ firedAtMs, endedAtMs }) => band('failing', firedAtMs, endedAtMs))}
+        {threshold && <path class="threshold" d={`M0 ${scale.y(threshold.value)}H100`} />}
+        {series.map((each, index) => (
+          <path key={each.name} class={`series-${index}`} d={pathOf(each, scale, stepMs)} />
+        ))}
+      </svg>
+      <div class="graph-times">
+        <ClockTime timeMs={fromMs} />
+        <ClockTime timeMs={toMs} />
+      </div>
+    </div>
   );
 }
 

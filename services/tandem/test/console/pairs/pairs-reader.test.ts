@@ -66,7 +66,11 @@ describe('the reader of pairs', () => {
     ['a single replica', { replicas: [replica('a')] }, ['no standby']],
     ['a single replica that has just begun', { replicas: [replica('a')], electedAtMs: NOW - 5000 }, []],
     ['a standby that is gone', { replicas: [replica('a'), replica('b', NOW - 30_000)] }, ['no standby']],
-    ['a failover from a dead replica', { electedAtMs: NOW, replicas: [replica('a'), replica('b', NOW - 10_000)] }, ['no standby']],
+    [
+      'a failover from a dead replica',
+      { electedAtMs: NOW, replicas: [replica('a'), replica('b', NOW - 10_000)] },
+      ['no standby'],
+    ],
     ['a handover from a live replica', { electedAtMs: NOW, replicas: [replica('a'), replica('b', NOW - 5000)] }, []],
     ['a shared name', judged('shared'), ['shared name']],
     ['other targets', judged('other-targets'), ['other targets']],
@@ -89,6 +93,19 @@ describe('the reader of pairs', () => {
     ]);
     expect((await read(behind(NOW - 30_000))).pairs).toMatchObject([{ behindMs: NOW - 30_000, health: 'ok' }]);
     expect(verdicts(await read(behind(T0).map(unheard)))).toEqual(['silent']);
+  });
+
+  it.each([
+    [NOW, 'waiting'],
+    [T0, 'behind'],
+  ])('does not take what dedup holds for a backlog that is still being sent: %i', async (newestMs, verdict) => {
+    const own = replica('a');
+    const record = pair({
+      replicas: [{ ...own, highTimestampMs: newestMs, health: { ...own.health, lagMs: NOW - newestMs } }, replica('b')],
+    });
+    const behind = { ...record, headers: { ...record.headers, ...headersOf({ behindMs: T0 }) } };
+    const holds = { tandem_dedup_cluster_waiting_samples: [{ labels: { user: 't', cluster: 'prod' }, value: 7 }] };
+    expect(verdicts(await read([behind], NOW, [instanceOf(holds)]))).toEqual([verdict]);
   });
 
   it('calls a cluster silent if dedup does, and blames Tandem if dedup has long said nothing', async () => {
