@@ -26,6 +26,7 @@ import type { ConfiguredSettings } from './settings/partition-settings.ts';
 import { settingsDocument } from './settings/settings-document.ts';
 import { type DecisionSettings, type DedupSettings, electorGroup, electsSpread } from './settings/settings.ts';
 import { timedReader } from './timed-reader.ts';
+import { WaitingClusters } from './waiting-clusters.ts';
 
 const LEFT_WAITING =
   'samples wait at a hole; the next instance resumes them, but one of an earlier release may lose them';
@@ -94,6 +95,7 @@ export class DedupService implements Component {
   readonly #context: WorkerContext;
   readonly #supervisor: Supervisor;
   readonly #workers = new Set<ClaimWorker>();
+  readonly #waiting = new WaitingClusters();
   readonly #stopped = new AbortController();
   /** The loops that end with `#stopped`. */
   readonly #background: Promise<void>[] = [];
@@ -285,7 +287,9 @@ export class DedupService implements Component {
     const waits = this.#processors.flatMap(({ waits: ofPartition }) => ofPartition);
     waiting.set(sum(waits.map(({ samples }) => samples)));
     waitingByCluster.reset();
-    for (const { tenant: user, cluster, samples } of waits) waitingByCluster.inc({ user, cluster }, samples);
+    for (const { tenant: user, cluster, samples } of this.#waiting.update(waits, this.#context.clock.now())) {
+      waitingByCluster.set({ user, cluster }, samples);
+    }
   }
 
   #collectGrowth(): void {

@@ -132,7 +132,7 @@ export const DEDUP_METRICS = {
   waitingByCluster: gauge({
     name: 'tandem_dedup_cluster_waiting_samples',
     overThreads: 'sum',
-    help: 'Samples that wait, for each cluster that has some. An empty cluster stands for senders without one.',
+    help: 'Samples that wait, for each cluster that has some. It is 0 for 40 s after a long wait. An empty cluster stands for senders without one.',
     labels: CLUSTER,
   }),
   takenBack: counter({

@@ -12,9 +12,7 @@ import { addServiceCommands } from './commands/run/cli.ts';
 import { describeVersion } from './version.ts';
 
 /** The help and the reference begin with these commands. */
-export const MOST_USED: ReadonlySet<string> = new Set('up alerts top doctor ha nflog check rules demo help'.split(' '));
-/** The other operations are about the log and its samples. */
-const SET_UP: ReadonlySet<string> = new Set(['compare', 'template', 'prometheus-config', 'sink']);
+export const MOST_USED: ReadonlySet<string> = new Set('up alerts top doctor ha oncall nflog check rules demo help'.split(' '));
 
 /** Defines the command line. */
 export function createProgram(): Command {
@@ -27,15 +25,12 @@ export function createProgram(): Command {
       process.exitCode = error.exitCode === 0 ? 0 : EXIT_CODES.usage;
       throw error;
     });
-  program.commandsGroup('Advanced: run and set up');
+  program.commandsGroup('Advanced:');
   addServiceCommands(program);
   addAlertsCommand(program);
-  program.commandsGroup('Advanced: the log and its samples');
   addOperations(program, OPERATIONS, async () => (await import('./commands/hosting.ts')).HOSTING);
-  program.commandsGroup('Advanced: run and set up');
   addCompletionCommand(program, async () => (await import('./commands/parsing/other-flags.ts')).OTHER_FLAGS);
   addHelpCommand(program);
-  for (const command of program.commands) if (SET_UP.has(command.name())) command.helpGroup('Advanced: run and set up');
   for (const command of program.commands) if (MOST_USED.has(command.name())) command.helpGroup('Most used:');
   addOutputOptions(program);
   return program;

@@ -18,8 +18,8 @@ interface Circumstances extends ClusterElections {
   /** What ingest's samples show, minutes before dedup's verdicts do. */
   readonly sampled: SampledCluster | undefined;
   readonly relabeled: Relabeled;
-  /** Whether dedup reports that some of its samples wait. */
-  readonly hasWaiting: boolean;
+  /** How many of its samples wait in dedup. It is 0 just after a long wait, and otherwise undefined if none do. */
+  readonly waitingSamples: number | undefined;
   readonly nowMs: number;
 }
 
@@ -98,11 +98,13 @@ export function mayHavePeer(state: ClusterState | undefined, instances: readonly
 const REPORTED_BACKLOG_MS = 60_000;
 
 /** Once the elected replica sends the present again, a cluster is behind only by what dedup holds of it. */
-function backlog(state: ClusterState, { hasWaiting }: Circumstances): readonly Problem[] {
+function backlog(state: ClusterState, { waitingSamples }: Circumstances): readonly Problem[] {
   const { behindMs: completeMs, heardAtMs, replicas } = state;
   if (completeMs === null || (heardAtMs ?? 0) - completeMs < REPORTED_BACKLOG_MS) return [];
   const lagMs = replicas.find(({ replica }) => replica === state.replica)?.lagMs ?? Infinity;
-  return [{ kind: hasWaiting && lagMs < REPORTED_BACKLOG_MS / 2 ? 'waiting' : 'behind', completeMs }];
+  if (waitingSamples === undefined || lagMs >= REPORTED_BACKLOG_MS / 2) return [{ kind: 'behind', completeMs }];
+  // The state is from before the end of the wait.
+  return waitingSamples === 0 ? [] : [{ kind: 'waiting', completeMs }];
 }
 
 function describeReplica(status: ReplicaStatus, state: ClusterState, isClusterSilent: boolean): Replica {

@@ -165,11 +165,11 @@ function judgeAll(
     mayHavePeer(states.get(clusterIdOf(tenant, cluster ?? '')), instances, nowMs),
   );
   const relabeled = relabeledOf(instances);
-  const waiting = new Set(
-    seriesOf(instances, 'tandem_dedup_cluster_waiting_samples').map(({ labels: { user = '', cluster = '' } }) =>
-      clusterIdOf(user, cluster),
-    ),
-  );
+  const waiting = new Map<string, number>();
+  for (const { labels, value } of seriesOf(instances, 'tandem_dedup_cluster_waiting_samples')) {
+    const clusterId = clusterIdOf(labels['user'] ?? '', labels['cluster'] ?? '');
+    waiting.set(clusterId, value + (waiting.get(clusterId) ?? 0));
+  }
   const pairs = [...states.values()].filter(hasOwnSenders).map((state) => {
     const everyMs = recordedEveryMs.get(state.partition) ?? updateIntervalMs();
     return judgePair(state, {
@@ -178,7 +178,7 @@ function judgeAll(
       hasFaults: audits.hasFaults(state),
       sampled: sampled.of(state),
       relabeled,
-      hasWaiting: waiting.has(clusterIdOf(state.tenant, state.cluster)),
+      waitingSamples: waiting.get(clusterIdOf(state.tenant, state.cluster)),
       nowMs,
     });
   });
