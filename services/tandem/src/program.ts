@@ -12,7 +12,9 @@ import { addServiceCommands } from './commands/run/cli.ts';
 import { describeVersion } from './version.ts';
 
 /** The help and the reference begin with these commands. */
-export const MOST_USED: ReadonlySet<string> = new Set('up alerts top doctor ha oncall nflog check rules demo help'.split(' '));
+export const MOST_USED: ReadonlySet<string> = new Set(
+  'up alerts top doctor ha oncall nflog check rules demo help'.split(' '),
+);
 
 /** Defines the command line. */
 export function createProgram(): Command {

@@ -175,9 +175,11 @@ export function judgeSamples(facts: Facts): Outcome {
 function waitingNote({ instances }: Facts): string {
   const waiting = seriesOf(instances, 'tandem_dedup_waiting_samples').reduce((sum, { value }) => sum + value, 0);
   if (waiting === 0) return '';
-  const clusters = seriesOf(instances, 'tandem_dedup_cluster_waiting_samples').filter(({ value }) => value > 0).map(
-    ({ labels: { user = '', cluster = '' } }) => (cluster === '' ? `tenant ${user}` : `${user}/${shorten(cluster)}`),
-  );
+  const clusters = seriesOf(instances, 'tandem_dedup_cluster_waiting_samples')
+    .filter(({ value }) => value > 0)
+    .map(({ labels: { user = '', cluster = '' } }) =>
+      cluster === '' ? `tenant ${user}` : `${user}/${shorten(cluster)}`,
+    );
   const whose = clusters.length === 0 ? '' : ` of ${listed(clusters)}`;
   return `; dedup holds ${plural(waiting, 'sample')}${whose} at holes, which a rollback may lose`;
 }

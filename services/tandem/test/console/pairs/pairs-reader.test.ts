@@ -99,15 +99,21 @@ describe('the reader of pairs', () => {
     [NOW, 7, ['waiting']],
     [NOW, 0, []],
     [T0, 7, ['behind']],
-  ])('does not take what dedup holds for a backlog that is still being sent: %i, %i', async (newestMs, value, expected) => {
-    const own = replica('a');
-    const record = pair({
-      replicas: [{ ...own, highTimestampMs: newestMs, health: { ...own.health, lagMs: NOW - newestMs } }, replica('b')],
-    });
-    const behind = { ...record, headers: { ...record.headers, ...headersOf({ behindMs: T0 }) } };
-    const holds = { tandem_dedup_cluster_waiting_samples: [{ labels: { user: 't', cluster: 'prod' }, value }] };
-    expect(verdicts(await read([behind], NOW, [instanceOf(holds)]))).toEqual(expected);
-  });
+  ])(
+    'does not take what dedup holds for a backlog that is still being sent: %i, %i',
+    async (newestMs, value, expected) => {
+      const own = replica('a');
+      const record = pair({
+        replicas: [
+          { ...own, highTimestampMs: newestMs, health: { ...own.health, lagMs: NOW - newestMs } },
+          replica('b'),
+        ],
+      });
+      const behind = { ...record, headers: { ...record.headers, ...headersOf({ behindMs: T0 }) } };
+      const holds = { tandem_dedup_cluster_waiting_samples: [{ labels: { user: 't', cluster: 'prod' }, value }] };
+      expect(verdicts(await read([behind], NOW, [instanceOf(holds)]))).toEqual(expected);
+    },
+  );
 
   it('calls a cluster silent if dedup does, and blames Tandem if dedup has long said nothing', async () => {
     const silent = await read([unheard(pair())]);
