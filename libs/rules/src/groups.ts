@@ -18,9 +18,11 @@ export {
   rulesIdOf,
   sharedNameOf,
   sharedNames,
+  usesHistory,
 } from './plan/planned-group.ts';
 export { isAlerting, isFor, isRecordedAs, type RecordedAs, ruleNameOf } from './plan/rule.ts';
 export { type ClusterLabels, type Leaf, longReachOf, reachOf } from './plan/program.ts';
+export { indexOf } from './evaluate/views.ts';
 export { alertsOnAbsence } from './plan/concerns.ts';
 export { CLUSTER, clusterLabelOf } from './plan/per-cluster.ts';
 export { LOOKBACK_MS } from './plan/series-program.ts';

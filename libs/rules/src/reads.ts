@@ -6,4 +6,4 @@ export { rulesReadBy } from './plan/rules-read.ts';
 export { hideName, isSubqueryMetric } from './plan/subqueries.ts';
 export { ALERT_NAME, ALERTS, ALERTS_FOR_STATE } from './plan/alerting.ts';
 export { type Certainty, certaintyOf, EXACT, exactFrom, type Selected, weakest } from './plan/certainty.ts';
-export { type Lack, lackOf, type LostTime, spanning } from './plan/losses.ts';
+export { type Lack, lackOf, type LostTime, RETURN_MS, spanning } from './plan/losses.ts';

@@ -28,7 +28,9 @@ process.stdout.write(JSON.stringify(measurements));
 async function measure([expr, intervalMs, step]: Rule): Promise<Measurement> {
   const { group } = planWithCost(expr, intervalMs);
   const before = await liveBytes();
-  const kept = [...group.leaves, ...group.historyLeaves].map((leaf) => fullWindows(leaf, { intervalMs, step }));
+  // No sender sends the recorded name.
+  const leaves = [...group.leaves.filter(({ isSent }) => isSent !== true), ...group.historyLeaves];
+  const kept = leaves.map((leaf) => fullWindows(leaf, { intervalMs, step }));
   return { bytes: (await liveBytes()) - before, series: kept.map(({ series }) => series) };
 }
 

@@ -80,6 +80,8 @@ describe('the history of recorded metrics', () => {
     ['for a later rule', [groupOf('b', { y: 'x:sum' }), sum], ['y']],
     ['for the rule itself', [groupOf('b', { y: 'y + 1' })], ['y']],
     ['for another interval', [sum, groupOf('b', { y: 'x:sum' }, { intervalMs: 2 * MINUTE })], ['y']],
+    ['for a longer query offset', [{ ...sum, queryOffsetMs: 7 }, groupOf('b', { y: 'x:sum' })], ['y']],
+    ['not for a shorter one', [sum, groupOf('b', { y: 'x:sum' }, { queryOffsetMs: 7 })], []],
     ['for a rule that reads it too', [sum, groupOf('b', { y: 'x:sum offset 1m', z: 'y' })], ['y', 'z']],
     ['for a subquery', [groupOf('b', { y: 'max_over_time(x[5m:])' })], ['y']],
   ])('is read %s', (_, groups, readers) => {
@@ -93,10 +95,25 @@ describe('the history of recorded metrics', () => {
     expect(read?.id).not.toBe(alone?.id);
   });
 
-  test('gives the groups that share it their longest query offset', () => {
+  test('leaves each group its own query offset', () => {
     const reader = groupOf('b', { y: 'rate(x:sum[5m])' }, { queryOffsetMs: 7 });
     const { groups } = plan(sum, reader, groupOf('c', { z: 'sum(x)' }));
-    expect(groups.map(({ group }) => group.queryOffsetMs)).toEqual([7, 7, 0]);
+    expect(groups.map(({ group }) => group.queryOffsetMs)).toEqual([0, 7, 0]);
+  });
+
+  test('makes a subquery wait for the slower group that it reads, and so the readers of its results', () => {
+    const slow = groupOf('a', { 'x:sum': 'sum(x)' }, { queryOffsetMs: 7 });
+    const steps = groupOf('b', { y: 'max_over_time(x:sum[5m:])' });
+    const { groups } = plan(slow, steps, groupOf('c', { z: 'y' }), groupOf('d', { w: 'x:sum' }));
+    expect(groups.map(({ group }) => group.queryOffsetMs)).toEqual([7, 7, 7, 0]);
+  });
+
+  test('keeps the steps of equal subqueries apart if their groups wait for different times', () => {
+    const groups = [0, 0, 7].map((queryOffsetMs, at) =>
+      groupOf(`g${at}`, { [`y${at}`]: 'max_over_time(x[5m:])' }, { queryOffsetMs }),
+    );
+    const [first, second, slow] = plan(...groups).groups.map(({ rules }) => rules[0]?.subqueries?.[0]?.rule.record);
+    expect([second === first, slow === first]).toEqual([true, false]);
   });
 });
 

@@ -69,7 +69,7 @@ test('series are removed with the rules that select them', () => {
   const ofAll = leafOf('count({__name__=~"x|y"})');
   const stage = new SourceStage([ofX, ofAll]);
   for (const [id, metric] of ['x', 'y', 'x', 'y'].entries()) stage.add(open(stage, id, 'a', metric), MINUTE, 1);
-  stage.retain(new Set([ofX.id]));
+  stage.retain([ofX]);
   expect([stage.series, stage.find(1, 1), stage.leavesOf(stage.find(0, 0) ?? UNSELECTED)]).toEqual([
     2,
     undefined,
@@ -101,4 +101,15 @@ test('a new series is not matched against the leaves of other jobs', () => {
   });
   const stage = new SourceStage(counting);
   expect([stage.leavesOf(open(stage, 1, '7')), tries]).toEqual([[counting[7]], 1]);
+});
+
+test('a tenant has no state for the leaves that match none of its series', () => {
+  const bytesWith = (texts: readonly string[]): number => {
+    const stage = new SourceStage(texts.flatMap((text) => groupOf(text).leaves));
+    stage.open(0, 1, [{ name: '__name__', value: 'x' }]);
+    return stage.bytes(1);
+  };
+  const others = Array.from({ length: 200 }, (_, at) => `sum(rate(errors_${at}[5m]))`);
+  expect(bytesWith(['x', ...others])).toBe(bytesWith(['x']));
+  expect(bytesWith(['x', 'x > 0'])).toBeGreaterThan(bytesWith(['x']));
 });

@@ -49,21 +49,6 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
   },
   {
     test: 'differential',
-    seed: 102_048,
-    subject: 'recording rules',
-    what: "A new cluster's first scrape is still on its way at an evaluation, so its rules begin with the next one.",
-    violations: [
-      'OwnPast east-2 fires at 150 s only in Prometheus',
-      'OwnPast east-2 resolves at 165 s only in Prometheus',
-      'own_past east-2 at 150 s is lacking, and 150 in Prometheus',
-      'own_past east-2 at 165 s is 317, and 467 in Prometheus',
-      'own_past east-2 at 180 s is 664, and 814 in Prometheus',
-      'own_past east-2 at 195 s is 1041, and 1191 in Prometheus',
-      'own_sum east-2 at 150 s is lacking, and 150 in Prometheus',
-    ],
-  },
-  {
-    test: 'differential',
     seed: 104_012,
     subject: 'recording rules',
     what: 'After a restart that renames a rule file, and another 3 s later, a recorded series is stale for a millisecond.',
@@ -102,21 +87,6 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     subject: 'recording rules',
     what: 'Two renames of a group follow each other while a cluster is cut off. A recorded series is stale for 1 ms.',
     violations: ['fleet_count has a stale marker just before 150 s'],
-  },
-  {
-    test: 'differential',
-    seed: 73_518_213,
-    subject: 'recording rules',
-    what: "A renamed cluster's rules begin one evaluation late under its new name.",
-    violations: [
-      'OwnPast west-2 fires at 135 s only in Prometheus',
-      'OwnPast west-2 resolves at 150 s only in Prometheus',
-      'own_past west-2 at 135 s is lacking, and 135 in Prometheus',
-      'own_past west-2 at 150 s is 289, and 424 in Prometheus',
-      'own_past west-2 at 165 s is 608, and 743 in Prometheus',
-      'own_past west-2 at 180 s is 957, and 1092 in Prometheus',
-      'own_sum west-2 at 135 s is lacking, and 135 in Prometheus',
-    ],
   },
   {
     test: 'differential',

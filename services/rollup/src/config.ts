@@ -40,7 +40,7 @@ const backfillSection = section({
   url: url()
     .optional()
     .describe(
-      'Prometheus-compatible store from which the long windows of added rules get what the log no longer has. It is the part before /api/v1/query.',
+      'Prometheus-compatible store from which long windows get what the log lacks, at the first start and when rules are added. It is the part before /api/v1/query.',
     ),
   http_config_file: filePath()
     .optional()

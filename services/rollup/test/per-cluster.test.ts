@@ -168,6 +168,7 @@ describe('rules that run for each cluster', () => {
   test('are not evaluated in a store for a backfill, which would mix the clusters', () => {
     const groups = [{ name: 'g', rules: recording({ sum: 'sum(load)', month: 'avg_over_time(r:sum[30d])' }) }];
     const selections = [NAMES, undefined].flatMap((names) => selectionsOf(plan(groups, names).groups, true));
-    expect(selections).toMatchObject([{ query: undefined }, { query: 'sum(load)' }]);
+    const ofStream = { kind: 'raw', isSent: true };
+    expect(selections).toMatchObject([ofStream, { query: undefined }, ofStream, { query: 'sum(load)' }]);
   });
 });

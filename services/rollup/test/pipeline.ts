@@ -16,7 +16,7 @@ import { createMetrics, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry
 import { until } from '@tandem/testing';
 
 import { readCheckpoints, readCommonPositions } from '../src/checkpoint/read.ts';
-import type { StoreFill } from '../src/past/window-filler.ts';
+import type { StoreFill } from '../src/past/store-filler.ts';
 import { createRollup, type RollupOptions, type RollupService } from '../src/rollup.ts';
 import type { RollupSettings } from '../src/settings.ts';
 import { ActiveRules } from '../src/versions/active-rules.ts';

@@ -1,11 +1,10 @@
 import type { GroupPartial, PartialsByLeaf } from '@tandem/promql/aggregate';
 
-import { sourceLeavesOf } from '../plan/duplicates.ts';
 import { type PlannedGroup, primaryPartitionOf } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
 import { partitionerOf } from './merge-stage.ts';
 import { clustersIn } from './rule-failures.ts';
-import { indexOfFailures } from './views.ts';
+import { indexOfFailures, leafAt } from './views.ts';
 
 type Share = Map<string, Map<number, readonly GroupPartial[]>>;
 
@@ -24,15 +23,13 @@ export function distribute(
 ): Distribution {
   const shares = Array.from({ length: partitions }, (): Share => new Map());
   const primary = primaryPartitionOf(group, partitions);
-  const leaves = sourceLeavesOf(group);
-  const ofFailures = indexOfFailures(group);
   for (const [tenant, partials] of tenants) {
     // The primary emits constants, so it needs to know every tenant.
     shares[primary]?.set(tenant, new Map());
     for (const [index, all] of partials) {
-      const leaf = leaves[index % leaves.length];
-      if (leaf === undefined) continue;
-      const lists = index === ofFailures ? shares.map(() => all).entries() : divide(all, leaf, partitions, primary);
+      const leaf = leafAt(group, index);
+      // The marks of failing rules have no leaf, and go everywhere.
+      const lists = leaf === undefined ? shares.map(() => all).entries() : divide(all, leaf, partitions, primary);
       for (const [partition, list] of lists) {
         const share = shares[partition];
         share?.set(tenant, (share.get(tenant) ?? new Map<number, readonly GroupPartial[]>()).set(index, list));

@@ -2,3 +2,4 @@
 export { evaluateRules, type RuleOutcome } from './merge-stage.ts';
 export { RecordedSeries } from './recorded-series.ts';
 export { SourceStage, UNSELECTED } from './source-stage.ts';
+export { onTime } from './views.ts';

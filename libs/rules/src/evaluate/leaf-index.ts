@@ -3,32 +3,29 @@ import { type LabelFilter, labelValue, seriesKey } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { entryOf } from '@tandem/runtime/maps';
 
+import { clusterLabelOf } from '../plan/per-cluster.ts';
+import type { Leaf } from '../plan/program.ts';
+import type { LeafCatalogue } from './leaf-catalogue.ts';
 import type { LeafPlace, LeafState } from './leaf-state.ts';
 
 /** This is enough for the buckets of a histogram. */
 const MAX_RECENT = 128;
 
-/**
- * Finds the leaves that select a series without trying them all. A leaf is filed under its metric name and one label
- * that it requires, because the rules of many SLOs read the same metric and differ only in a label such as `job`.
- */
+/** Finds where the leaves put the series of one tenant. */
 export class LeafIndex {
-  /** The leaves by metric, label name and label value. The empty string stands for any. */
-  readonly #leaves = new Map<string, Map<string, Map<string, LeafState[]>>>();
+  readonly catalogue: LeafCatalogue;
+  readonly #tenant: string;
+  readonly #stateOf: (leaf: Leaf) => LeafState;
   /** The labels that the leaves of each metric look at, or `null` for all. */
   readonly #deciding = new Map<string, LabelFilter | null>();
   /** The latest answers, by those labels. */
   readonly #recent = new Map<string, readonly LeafPlace[]>();
 
-  constructor(leaves: readonly LeafState[]) {
-    for (const state of leaves) {
-      const { metric = '', matchers } = state.leaf.program;
-      const required = matchers.find(({ name, type, value }) => name !== METRIC_NAME && type === '=' && value !== '');
-      const { name, value } = required ?? { name: '', value: '' };
-      const byName = this.#leaves.get(metric) ?? new Map<string, Map<string, LeafState[]>>();
-      const byValue = byName.get(name) ?? new Map<string, LeafState[]>();
-      this.#leaves.set(metric, byName.set(name, byValue.set(value, [...(byValue.get(value) ?? []), state])));
-    }
+  /** @param stateOf is asked only for a leaf that matches a series */
+  constructor(catalogue: LeafCatalogue, tenant: string, stateOf: (leaf: Leaf) => LeafState) {
+    this.catalogue = catalogue;
+    this.#tenant = tenant;
+    this.#stateOf = stateOf;
   }
 
   /**
@@ -37,10 +34,10 @@ export class LeafIndex {
    */
   placesOf(labels: readonly Label[]): readonly LeafPlace[] {
     const metric = labelValue(labels, METRIC_NAME);
-    const deciding = this.#leaves.has(metric) ? this.#decidingFor(metric) : null;
-    if (deciding === null) return this.#search(metric, labels);
+    const deciding = this.catalogue.has(metric) ? this.#decidingFor(metric) : null;
+    if (deciding === null) return this.#search(labels);
     if (this.#recent.size >= MAX_RECENT) this.forgetRecent();
-    return entryOf(this.#recent, seriesKey(labels, deciding), () => this.#search(metric, labels));
+    return entryOf(this.#recent, seriesKey(labels, deciding), () => this.#search(labels));
   }
 
   forgetRecent(): void {
@@ -50,8 +47,7 @@ export class LeafIndex {
   #decidingFor(metric: string): LabelFilter | null {
     const known = this.#deciding.get(metric);
     if (known !== undefined) return known;
-    const byValues = [metric, ''].flatMap((name) => [...(this.#leaves.get(name)?.values() ?? [])]);
-    const names = byValues.flatMap((byValue) => [...byValue.values()].flat()).flatMap((leaf) => leaf.decidingLabels);
+    const names = this.catalogue.ofMetric(metric, this.#tenant).flatMap((leaf) => decidingLabelsOf(leaf, this.#tenant));
     const deciding: LabelFilter | null = names.every((name) => name !== undefined)
       ? { mode: 'by', labels: [...new Set([METRIC_NAME, ...names])] }
       : null;
@@ -59,16 +55,23 @@ export class LeafIndex {
     return deciding;
   }
 
-  #search(own: string, labels: readonly Label[]): readonly LeafPlace[] {
+  #search(labels: readonly Label[]): readonly LeafPlace[] {
     const found: LeafPlace[] = [];
-    for (const metric of own === '' ? [''] : [own, '']) {
-      for (const [name, byValue] of this.#leaves.get(metric) ?? []) {
-        for (const leaf of byValue.get(name === '' ? '' : labelValue(labels, name)) ?? []) {
-          const place = leaf.placeOf(labels);
-          if (place !== undefined) found.push(place);
-        }
-      }
+    for (const leaf of this.catalogue.matching(labels, this.#tenant)) {
+      const place = this.#stateOf(leaf).placeOf(labels);
+      if (place !== undefined) found.push(place);
     }
     return found;
   }
+}
+
+/** Returns the names of the labels that decide a series' place in a leaf, or `undefined` if any label may. */
+function decidingLabelsOf(leaf: Leaf, tenant: string): readonly string[] | undefined {
+  const { program, aggregation, perCluster, relabel, relabelsOnlyCluster } = leaf;
+  if (relabel !== undefined && relabelsOnlyCluster !== true) return undefined;
+  return [
+    ...program.matchers.map(({ name }) => name),
+    ...(aggregation?.by.mode === 'by' ? aggregation.by.labels : []),
+    ...(perCluster === undefined ? [] : [clusterLabelOf(perCluster, tenant)]),
+  ];
 }

@@ -1,5 +1,5 @@
 import type { Label } from '@tandem/prometheus/series';
-import { filterLabels, labelValue, matchesAll, type Value, WITHOUT_METADATA } from '@tandem/promql';
+import { filterLabels, labelValue, type Value, WITHOUT_METADATA } from '@tandem/promql';
 import {
   Aggregator,
   ALL_VALUES,
@@ -8,12 +8,12 @@ import {
   type PartialState,
   ValueLists,
 } from '@tandem/promql/aggregate';
-import { clearWindow, type Samples, type SampleSource, type SeriesWindow } from '@tandem/promql/window';
+import { clearWindow, type Samples, type SampleSource, type SeriesWindow, type TimeRange } from '@tandem/promql/window';
 import { entryOf } from '@tandem/runtime/maps';
 
 import type { PastWindow } from '../parts/past-window.ts';
 import { keyOfWindow } from '../parts/spans.ts';
-import { CLUSTER, clusterLabelOf } from '../plan/per-cluster.ts';
+import { CLUSTER } from '../plan/per-cluster.ts';
 import type { Leaf } from '../plan/program.ts';
 import { overLimitPartial } from '../plan/tenant-leaves.ts';
 import { LeafMembers } from './leaf-members.ts';
@@ -32,13 +32,26 @@ export interface LeafPlace {
 }
 
 /** Where samples are read from. */
-interface Storage {
+export interface Storage {
   readonly store: SampleSource;
   /** A buffer to read into. */
   readonly window: SeriesWindow;
   /** The samples of a long window up to `sealedMs`. */
   readonly past: PastWindow | undefined;
   readonly sealedMs: number;
+  /** The series that are passed over. */
+  readonly leftOut?: ReadonlySet<number> | undefined;
+}
+
+/** Reads the samples that a leaf has of a series into the storage's window. */
+export function readWindow({ long }: Leaf, series: number, range: TimeRange, storage: Storage): SeriesWindow {
+  const { store, window, past, sealedMs } = storage;
+  clearWindow(window);
+  window.middle = undefined;
+  past?.read(series, range, window);
+  const recent = long === undefined || sealedMs <= range.fromMs ? range : { fromMs: sealedMs, toMs: range.toMs };
+  if (store.newestMs(series) > recent.fromMs && recent.toMs > recent.fromMs) store.read(series, recent, window);
+  return window;
 }
 
 /** The series that a leaf selects in one source partition. */
@@ -80,22 +93,10 @@ export class LeafState {
     return results;
   }
 
-  /** The names of the labels that decide a series' {@link placeOf place}, or `undefined` if any label may. */
-  get decidingLabels(): readonly string[] | undefined {
-    const { program, aggregation, perCluster, relabel, relabelsOnlyCluster } = this.leaf;
-    if (relabel !== undefined && relabelsOnlyCluster !== true) return undefined;
-    return [
-      ...program.matchers.map(({ name }) => name),
-      ...(aggregation?.by.mode === 'by' ? aggregation.by.labels : []),
-      ...(perCluster === undefined ? [] : [clusterLabelOf(perCluster, this.#tenant)]),
-    ];
-  }
-
-  /** Returns `undefined` unless it selects the series. */
+  /** Takes a series that its matchers match. Returns `undefined` if relabeling drops that. */
   placeOf(labels: readonly Label[]): LeafPlace | undefined {
-    const { program, perCluster } = this.leaf;
-    const group = matchesAll(program.matchers, labels) ? this.#groupLabels(labels) : undefined;
-    return group && { state: this, cluster: perCluster && labelValue(group, CLUSTER), labels, group };
+    const group = this.#groupLabels(labels);
+    return group && { state: this, cluster: this.leaf.perCluster && labelValue(group, CLUSTER), labels, group };
   }
 
   get isOverLimit(): boolean {
@@ -158,27 +159,20 @@ export class LeafState {
     return partials;
   }
 
-  #evaluate(
-    members: LeafMembers,
-    timeMs: number,
-    { store, window, past, sealedMs }: Storage,
-    into: GroupPartial[],
-  ): void {
-    const { program, aggregation, long } = this.leaf;
+  #evaluate(members: LeafMembers, timeMs: number, storage: Storage, into: GroupPartial[]): void {
+    const { program, aggregation } = this.leaf;
+    const { store, leftOut } = storage;
     const toMs = timeMs - program.offsetMs;
     const range = { fromMs: toMs - program.rangeMs, toMs };
-    const recent = long === undefined ? range : { fromMs: Math.max(range.fromMs, sealedMs), toMs };
     if (aggregation !== undefined) this.#aggregator.clear(members.groups.length);
     for (let index = 0; index < members.series.length; index++) {
       const series = members.series.at(index);
+      if (leftOut?.has(series) === true) continue;
       if (program.seesAhead === true && store.newestMs(series) > toMs) {
         into.push({ labels: members.labelsAt(index), partial: toPartial(1) });
         continue;
       }
-      clearWindow(window);
-      window.middle = undefined;
-      past?.read(series, range, window);
-      if (store.newestMs(series) > recent.fromMs && toMs > recent.fromMs) store.read(series, recent, window);
+      const window = readWindow(this.leaf, series, range, storage);
       if (isEmpty(window)) continue;
       const group = members.groupOf.at(index);
       if (program.samplesOf !== undefined) {

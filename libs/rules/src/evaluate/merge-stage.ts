@@ -208,17 +208,20 @@ function inputsOfRules(
   const { group } = planned;
   const { timeMs, isPrimary, history, tenant = '' } = context;
   const read = viewReader(planned, partials);
-  const ofHistory: Partials['ofHistory'] = (leaf) => history?.evaluate(leaf, timeMs) ?? [];
-  const all: Partials = { ofStream: (leaf) => read(leaf, 'on-time', 'missing', 'late'), ofHistory };
+  const withHistory = (ofStream: Partials['ofStream']): Partials => ({
+    ofStream,
+    ofHistory: (leaf) => history?.evaluate(leaf, timeMs, leaf.sent && ofStream(leaf.sent.leaf)) ?? [],
+  });
+  const all = withHistory((leaf) => read(leaf, 'on-time', 'missing', 'late'));
   const inputs = inputsOf(all, timeMs, isPrimary);
-  const newest: Partials = { ofStream: (leaf) => read(leaf, 'on-time', 'missing', 'late-newest'), ofHistory };
+  const newest = withHistory((leaf) => read(leaf, 'on-time', 'missing', 'late-newest'));
   const isUneven = hasViews(planned, partials);
   const ofAlerts = isUneven ? inputsOf(newest, timeMs, isPrimary) : inputs;
   // A source of 0.5.0 sends the newest samples only for the leaves of alerting rules.
   const newestIfSent = (leaf: Leaf): readonly GroupPartial[] =>
     (read(leaf, 'late-newest').length > 0 ? newest : all).ofStream(leaf);
   const isNewest = isUneven && context.provisional !== undefined;
-  const ofOthers = isNewest ? inputsOf({ ofStream: newestIfSent, ofHistory }, timeMs, isPrimary) : inputs;
+  const ofOthers = isNewest ? inputsOf(withHistory(newestIfSent), timeMs, isPrimary) : inputs;
   const originsOf = ({ leaves = [], historyLeaves = [] }: PlannedRule): Origins => {
     const recorded = historyLeaves.flatMap((leaf) => context.originsInHistory?.(leaf) ?? []);
     return {

@@ -9,12 +9,14 @@ import type { ClusterLabels, Leaf, Origins } from '../plan/program.ts';
 import { isFor } from '../plan/rule.ts';
 import type { ClusterTimes } from './leaf-state.ts';
 import { type RuleFailure, RuleFailures } from './rule-failures.ts';
+import { evaluateWithSent } from './sent-series.ts';
 import { type SourceStage, UNSELECTED } from './source-stage.ts';
 import { TenantWindows } from './tenant-windows.ts';
 
 /** One tenant's share of the history. */
 export interface TenantHistory {
-  evaluate(leaf: Leaf, timeMs: number): readonly GroupPartial[];
+  /** @param sent what the sources have of the series that are sent under the same names */
+  evaluate(leaf: Leaf, timeMs: number, sent?: readonly GroupPartial[]): readonly GroupPartial[];
   /** Returns where a rule fails because the history has had no memory for what it reads. */
   failuresOf(rule: PlannedRule, timeMs: number): readonly RuleFailure[];
   /** Appends results and stale markers. A series ignores anything that is not newer than its last sample. */
@@ -54,10 +56,11 @@ export class RecordedHistory {
     const tenant = tenantOf(lane);
     const isRead = (cluster: string): boolean => lane === tenant || cluster === clusterOf(lane);
     return {
-      evaluate: (leaf, timeMs) => {
+      evaluate: (leaf, timeMs, sent = []) => {
         const stage = this.windows.stages.get(tenant);
         const timeOf = (cluster: string): number | undefined => (isRead(cluster) ? timeMs : undefined);
-        return stage?.evaluate(timeMs, leaf, timeOf, isForAlerts ? stage.provisional : undefined) ?? [];
+        const store = isForAlerts ? stage?.provisional : undefined;
+        return evaluateWithSent(leaf, sent, { tenant, timeMs, stage, timeOf, store });
       },
       failuresOf: (rule, timeMs) => {
         const stage = this.windows.stages.get(tenant);

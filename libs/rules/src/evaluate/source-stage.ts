@@ -11,6 +11,7 @@ import {
   type SeriesWindow,
   type TimeRange,
 } from '@tandem/promql/window';
+import { entryOf } from '@tandem/runtime/maps';
 
 import { ByteWriter } from '../parts/bytes.ts';
 import { writeChunk } from '../parts/chunk.ts';
@@ -19,15 +20,15 @@ import type { PastWindow } from '../parts/past-window.ts';
 import { coverOf, sealedUntil } from '../parts/spans.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { type ClusterLabels, type Leaf, windowInMemoryOf } from '../plan/program.ts';
-import { isFor } from '../plan/rule.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
 import { ActiveClusters } from './active-clusters.ts';
 import { failedStepOf } from './failed-steps.ts';
 import { Holes } from './holes.ts';
+import { LeafCatalogue } from './leaf-catalogue.ts';
 import { LeafIndex } from './leaf-index.ts';
 import { LeafLists } from './leaf-lists.ts';
 import { type LeafMembers, RESULT_BYTES } from './leaf-members.ts';
-import { type ClusterTimes, type LeafPlace, LeafState } from './leaf-state.ts';
+import { type ClusterTimes, type LeafPlace, LeafState, readWindow, type Storage } from './leaf-state.ts';
 import { Shortages } from './shortages.ts';
 
 /** The cache of unselected series is cleared at this interval of sample time, so that it cannot grow forever. */
@@ -40,6 +41,8 @@ const REFUSED = -2;
 
 /** What a series takes beside its samples. In a long window it also has a name and a summary. */
 const SERIES_BYTES = { heap: 32, offHeap: 128, long: 600 };
+/** What a tenant takes without any series, and each of its leaves once it has matched one. */
+const OWN_BYTES = { tenant: 6000, leaf: 1200 };
 /** A series that began this long before its leaf gave way is not taken for the cause. */
 const SETTLED_MS = 600_000;
 
@@ -85,7 +88,7 @@ export class SourceStage {
   readonly pastWindows = new Map<string, PastWindow>();
   readonly clusters = new ActiveClusters();
   readonly shortages = new Shortages();
-  readonly holes: Holes = new Holes(this.shortages, () => Array.from(this.#leaves.values(), ({ leaf }) => leaf));
+  readonly holes: Holes = new Holes(this.shortages, () => this.#index.catalogue.allFor(this.#tenant));
   /** Learns of each series that is closed for lack of memory, and whose next samples nobody should wait for. */
   onDropped: ((series: number) => void) | undefined;
   readonly #store = new SampleStore();
@@ -97,9 +100,10 @@ export class SourceStage {
   /** The tenant's newest sample timestamp (Unix ms), including unselected series. */
   #lastSeenMs = -Infinity;
   #firstSeenMs = Infinity;
-  /** The leaves, by id. */
-  #leaves: ReadonlyMap<string, LeafState> = new Map();
-  #index = new LeafIndex([]);
+  /** The leaves that have matched a series, by id. */
+  readonly #leaves = new Map<string, LeafState>();
+  #index: LeafIndex;
+  readonly #tenant: string;
   /** The id of every series, including unselected ones. */
   readonly #ids = new FingerprintMap();
   #unselectedFromMs: number | undefined;
@@ -129,21 +133,21 @@ export class SourceStage {
   ) {
     this.#onGrowth = onGrowth;
     this.#goesByLabel = labels !== undefined;
-    const names = labels ?? leaves.find(({ perCluster }) => perCluster !== undefined)?.perCluster;
+    const names = labels ?? LeafCatalogue.of(leaves).clusterLabels;
     this.#clusterLabel = names === undefined ? '' : clusterLabelOf(names, tenant);
     this.#partsUntilMs = partsUntilMs;
+    this.#tenant = tenant;
+    this.#index = this.#indexOf(leaves);
+  }
+
+  #indexOf(leaves: readonly Leaf[]): LeafIndex {
     const onBytes = (change: number): void => {
       this.#leafBytes += change;
       this.#grownBytes += Math.max(0, change);
     };
-    this.#indexLeaves(leaves.filter((leaf) => isFor(leaf, tenant)).map((leaf) => new LeafState(leaf, tenant, onBytes)));
-  }
-
-  #indexLeaves(leaves: readonly LeafState[]): void {
-    this.#leaves = new Map(leaves.map((state) => [state.leaf.id, state]));
-    this.#index = new LeafIndex(leaves);
-    this.#lists.retain(leaves);
-    this.#leafBytes = leaves.reduce((sum, { bytes }) => sum + bytes, 0);
+    return new LeafIndex(LeafCatalogue.of(leaves), this.#tenant, (leaf) =>
+      entryOf(this.#leaves, leaf.id, () => new LeafState(leaf, this.#tenant, onBytes)),
+    );
   }
 
   /** Records that the tenant has samples between two times, Unix ms. */
@@ -258,7 +262,8 @@ export class SourceStage {
 
   /** Estimates its memory, and that of its results. */
   bytes(offHeapWeight: number): number {
-    return this.#leafBytes + this.shortages.keptBytes + this.#seriesBytes(offHeapWeight);
+    const ownBytes = OWN_BYTES.tenant + this.#leaves.size * OWN_BYTES.leaf;
+    return ownBytes + this.#leafBytes + this.shortages.keptBytes + this.#seriesBytes(offHeapWeight);
   }
 
   /** The part of {@link bytes} that stands for its results in the merge stage. */
@@ -402,22 +407,37 @@ export class SourceStage {
    * Evaluates a leaf at a time (Unix ms). If its window is long, the cover must have been loaded.
    *
    * @param timeOf leaves clusters out, or gives them an earlier time. A long window keeps to `timeMs`.
+   * @param leftOut the ids of series that do not count
    */
   evaluate(
     timeMs: number,
     leaf: Leaf,
     timeOf: ClusterTimes = () => timeMs,
-    store: SampleSource = this.#store,
+    store?: SampleSource,
+    leftOut?: ReadonlySet<number>,
   ): readonly GroupPartial[] {
     const { id, long, listsClusters } = leaf;
-    const sealedMs = Math.min(sealedUntil(timeMs), this.#partsUntilMs());
-    const past = long && this.pastWindows.get(coverOf(long, timeMs, sealedMs).key);
     const own: ClusterTimes = long ? (cluster) => (timeOf(cluster) === undefined ? undefined : timeMs) : timeOf;
     const ifWhole: ClusterTimes = (cluster) =>
       timeMs < this.shortages.wholeFromMs(leaf, cluster) ? undefined : own(cluster);
-    const partials = this.#leafOf(id)?.evaluate(ifWhole, { store, window: this.#window, past, sealedMs }) ?? [];
+    const partials = this.#leafOf(id)?.evaluate(ifWhole, this.#storageOf(leaf, timeMs, store, leftOut)) ?? [];
     if (listsClusters !== true) return partials;
     return [...partials, ...this.clusters.partialsAt(timeMs, (cluster) => timeOf(cluster) !== undefined)];
+  }
+
+  /** Whether a series has not ended by the end of a leaf's window, and has a sample within the lookback of that. */
+  goesOn(series: number, timeMs: number, leaf: Leaf, store?: SampleSource): boolean {
+    const toMs = timeMs - leaf.program.offsetMs;
+    const range = { fromMs: toMs - leaf.program.rangeMs, toMs };
+    const { ended, floats, histograms } = readWindow(leaf, series, range, this.#storageOf(leaf, timeMs, store));
+    const lastTimes = [floats.times[floats.length - 1], histograms.points[histograms.length - 1]?.timeMs];
+    return !ended && lastTimes.some((lastMs = -Infinity) => lastMs > toMs - LOOKBACK_MS);
+  }
+
+  #storageOf({ long }: Leaf, timeMs: number, store: SampleSource = this.#store, leftOut?: Storage['leftOut']): Storage {
+    const sealedMs = Math.min(sealedUntil(timeMs), this.#partsUntilMs());
+    const past = long && this.pastWindows.get(coverOf(long, timeMs, sealedMs).key);
+    return { store, window: this.#window, past, sealedMs, leftOut };
   }
 
   /** Like {@link evaluate}, but the leaf may give way for its results. Ask for the failures of rules afterwards. */
@@ -494,10 +514,15 @@ export class SourceStage {
     return timeMs;
   }
 
-  /** Keeps only the leaves with these ids and the series that they select. */
-  retain(ids: ReadonlySet<string>): void {
-    const isKept = ({ leaf }: LeafState): boolean => ids.has(leaf.id);
-    this.#indexLeaves([...this.#leaves.values()].filter(isKept));
+  /** Keeps only some of its leaves, and the series that they select. */
+  retain(leaves: readonly Leaf[]): void {
+    this.#index = this.#indexOf(leaves);
+    for (const [id, state] of this.#leaves) {
+      if (this.#index.catalogue.includes(state.leaf)) continue;
+      this.#leafBytes -= state.bytes;
+      this.#leaves.delete(id);
+    }
+    this.#lists.retain([...this.#leaves.values()]);
     for (const series of this.#named.keys()) if (!this.#lists.holding(series).some(isLong)) this.#named.delete(series);
     this.#ids.prune((series) => {
       if (series < 0 || this.#lists.holding(series).length > 0) return false;

@@ -4,6 +4,7 @@ import { decodeName, type PartSeries } from '../parts/part-series.ts';
 import { PastWindowBuilder } from '../parts/past-window.ts';
 import { type Cover, coverOf, isOutdated, keyOfWindow, type Span } from '../parts/spans.ts';
 import { type ClusterLabels, type Leaf, longReachOf, reachOf } from '../plan/program.ts';
+import { LeafCatalogue } from './leaf-catalogue.ts';
 import { SourceStage } from './source-stage.ts';
 
 /** Receives the parts of a cover, oldest first. */
@@ -15,8 +16,8 @@ export interface CoverLoader {
 
 /** Keeps the windows that a set of leaves reads, for all tenants of one partition. */
 export class TenantWindows {
-  /** The leaves, by id. */
-  #leaves: ReadonlyMap<string, Leaf> = new Map();
+  /** All tenants get this very list. */
+  #leaves: readonly Leaf[] = [];
   #reachMs = 0;
   #longReachMs = 0;
   readonly #stages = new Map<string, SourceStage>();
@@ -36,7 +37,7 @@ export class TenantWindows {
   }
 
   #setLeaves(leaves: readonly Leaf[]): void {
-    this.#leaves = new Map(leaves.map((leaf) => [leaf.id, leaf]));
+    this.#leaves = [...new Map(leaves.map((leaf) => [leaf.id, leaf])).values()];
     this.#reachMs = reachOf(leaves);
     this.#longReachMs = longReachOf(leaves);
   }
@@ -69,21 +70,21 @@ export class TenantWindows {
     return entryOf(this.#stages, tenant, () => {
       const onGrowth = (bytes: number): void => this.onGrowth?.(bytes);
       const options = { partsUntilMs: () => this.sealedMs, labels: this.#labels, onGrowth };
-      return new SourceStage([...this.#leaves.values()], tenant, options);
+      return new SourceStage(this.#leaves, tenant, options);
     });
   }
 
-  has({ id }: Leaf): boolean {
-    return this.#leaves.has(id);
+  has(leaf: Leaf): boolean {
+    return LeafCatalogue.of(this.#leaves).includes(leaf);
   }
 
   /** Frees the windows of all other leaves. */
   retain(leaves: readonly Leaf[]): void {
     const ids = new Set(leaves.map(({ id }) => id));
-    if (ids.size === this.#leaves.size) return;
-    this.#setLeaves([...this.#leaves.values()].filter(({ id }) => ids.has(id)));
+    if (ids.size === this.#leaves.length) return;
+    this.#setLeaves(this.#leaves.filter(({ id }) => ids.has(id)));
     this.forgetCovers();
-    for (const stage of this.#stages.values()) stage.retain(ids);
+    for (const stage of this.#stages.values()) stage.retain(this.#leaves);
   }
 
   /** Tells all tenants the time (Unix ms), so that the shortages of silent ones pass too. */

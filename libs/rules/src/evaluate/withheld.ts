@@ -20,7 +20,7 @@ interface Withheld {
 export type Fill = 'running' | 'recent';
 
 const FILL_PROBLEMS: Readonly<Record<Fill, string>> = {
-  running: 'the past of a new window is being read from the log, so it has no results until that is done',
+  running: 'the past of a new window is being read from the log or the store, so it has no results until that is done',
   recent:
     'it reads a rule whose new window has just been filled, so it has no results until its own has moved past that',
 };

@@ -4,6 +4,7 @@ import type { RulesMemory } from '../budget/rules-memory.ts';
 import { evaluateRules } from '../evaluate/merge-stage.ts';
 import { RecordedHistory } from '../evaluate/recorded-history.ts';
 import { TenantWindows } from '../evaluate/tenant-windows.ts';
+import { onTime } from '../evaluate/views.ts';
 import type { PlannedGroup } from '../plan/planned-group.ts';
 import { isFor } from '../plan/rule.ts';
 import type { RuleWindows } from '../source/rule-windows.ts';
@@ -33,9 +34,7 @@ export class PastSubqueries {
   ): Generator<readonly [tenant: string, elements: readonly Element[]], void, void> {
     for (const [tenant, stage] of this.#stream.stages) {
       if (!stage.hasBegun(timeMs) || !isFor(planned.group, tenant)) continue;
-      const partials = new Map(
-        planned.leaves.map((leaf, index) => [index, stage.evaluateWithinBudget(timeMs, leaf, () => timeMs)]),
-      );
+      const partials = onTime(planned, (leaf) => stage.evaluateWithinBudget(timeMs, leaf, () => timeMs));
       const context = { tenant, timeMs, isPrimary: true, history: this.#history.of(tenant) };
       const [outcome] = evaluateRules(planned, partials, context).outcomes;
       if (outcome?.ok === true) yield [tenant, outcome.elements];

@@ -1,7 +1,7 @@
 import type { Matcher } from '@tandem/prometheus/series';
-import { groupingFilter, NO_LABELS, seriesKey } from '@tandem/promql';
+import { groupingFilter, NO_LABELS } from '@tandem/promql';
 import { MERGEABLE } from '@tandem/promql/aggregate';
-import { type Aggregation, type Expression, METRIC_NAME } from '@tandem/promql/syntax';
+import { type Aggregation, childrenOf, type Expression, METRIC_NAME } from '@tandem/promql/syntax';
 import { entryOf } from '@tandem/runtime/maps';
 
 import { ALERT_NAME } from './alerting.ts';
@@ -28,7 +28,7 @@ export function compileLeaf(expression: Expression, scope: Scope): VectorProgram
   if (aggregation !== undefined && program.nameless && program.metric === undefined) return undefined;
   if (reading.fromHistory) return fromHistory(program, expression, reading, scope);
   if (!reading.fromStream) return undefined;
-  const leaf = addStreamLeaf(withoutRecorded(program, reading, scope), expression, scope);
+  const leaf = addStreamLeaf(byRules(program, '!~', reading), expression, scope);
   return ({ elementsOf }) => elementsOf(leaf);
 }
 
@@ -45,7 +45,7 @@ function addStreamLeaf(program: SeriesProgram, expression: Expression, scope: Sc
   return add(scope.dependencies.leaves, leafOf(program, expression, scope, ASSUMED_SCRAPE_INTERVAL_MS), scope);
 }
 
-/** Compiles a leaf over recorded series. If the stream has a series with the same labels, that one counts. */
+/** Compiles a leaf over recorded series, and over the sent ones that its selector matches too. */
 function fromHistory(
   program: SeriesProgram,
   expression: Expression,
@@ -53,32 +53,45 @@ function fromHistory(
   scope: Scope,
 ): VectorProgram | undefined {
   const { sources, fromStream } = reading;
-  const metrics = new Set(sources.flatMap(({ rule }) => metricsOf(rule)));
-  // If no series can be on both sides, the sources aggregate theirs instead of sending every one.
-  const isDisjoint = fromStream && ![...metrics].some((metric) => scope.graph.isAlsoStreamed(metric));
-  if (isMergeable(expression) && !isDisjoint) return undefined;
-  const alerts = new Set(sources.flatMap(({ rule }) => rule.alerting?.name ?? []));
-  const isOfOwnAlerts = scope.hasOtherAlerts === true && program.metric !== undefined && alerts.size > 0;
-  const own = isOfOwnAlerts ? withValues(program, ALERT_NAME, '=~', alerts) : withNames(program, '=~', metrics);
+  // Only the sources gain by aggregating, and they do so for the series that cannot be on both sides.
+  if (isMergeable(expression) && !fromStream) return undefined;
+  const isNarrowed = program.metric === undefined || scope.hasOtherAlerts === true;
+  const own = isNarrowed ? byRules(program, '=~', reading) : program;
   const leaf = leafOf(own, expression, scope, shortestInterval(reading));
-  const relabel = isSubqueryMetric(program.metric ?? '') && { relabel: restoreName };
-  const recordedLeaf = add(scope.dependencies.historyLeaves, { ...leaf, ...relabel }, scope);
-  if (!fromStream) return ({ historyOf }) => historyOf(recordedLeaf);
-  const streamLeaf = addStreamLeaf(withoutRecorded(program, reading, scope), expression, scope);
-  if (isMergeable(expression)) return ({ historyOf }) => historyOf(recordedLeaf, streamLeaf);
-  return ({ elementsOf, historyOf }) => {
-    const streamed = elementsOf(streamLeaf);
-    const keys = new Set(streamed.map(({ labels }) => seriesKey(labels)));
-    return [...streamed, ...historyOf(recordedLeaf).filter(({ labels }) => !keys.has(seriesKey(labels)))];
+  const { historyLeaves } = scope.dependencies;
+  if (isSubqueryMetric(program.metric ?? '')) {
+    const steps = add(historyLeaves, { ...leaf, relabel: restoreName }, scope);
+    return ({ historyOf }) => historyOf(steps);
+  }
+  // A filter comes after the choice between a sent and a recorded series, or the past of one would stand in for the other.
+  if (!fromStream && isAboveRangeFunction(expression)) return undefined;
+  const streamLeaf = fromStream ? addStreamLeaf(byRules(program, '!~', reading), expression, scope) : undefined;
+  const sent = {
+    leaf: addSentLeaf(program, isMergeable(expression) ? expression.body : expression, reading, scope),
+    // A rule such as `x: x or old_x` would otherwise read its first result for ever.
+    isPreferred: sources.some((source) => source.rule.alerting === undefined && scope.graph.isInCycle(source)),
   };
+  const recorded = add(historyLeaves, { ...leaf, sent }, scope);
+  return ({ historyOf }) => historyOf(recorded, streamLeaf);
 }
 
-/** Series that replicas send under a recorded name are ignored, and so are their alerts of a rule that runs here. */
-function withoutRecorded(program: SeriesProgram, { sources }: Reading, { graph }: Scope): SeriesProgram {
-  const metrics = sources.flatMap(({ rule }) => metricsOf(rule)).filter((metric) => !graph.isAlsoStreamed(metric));
+function isAboveRangeFunction(expression: Expression): boolean {
+  const ranges = collectSelectors(expression).filter(({ rangeMs }) => rangeMs !== undefined);
+  return ranges.some((range) => !childrenOf(expression).includes(range));
+}
+
+/** Adds a leaf for the series that senders send, and that the rules of a reading could record as well. */
+export function addSentLeaf(program: SeriesProgram, expression: Expression, reading: Reading, scope: Scope): Leaf {
+  const named = { ...byRules(program, '=~', reading), nameless: false };
+  const leaf = leafOf(named, expression, scope, shortestInterval(reading));
+  return add(scope.dependencies.leaves, { ...leaf, id: JSON.stringify(['sent', leaf.id]), isSent: true }, scope);
+}
+
+/** Restricts a program to the metrics or alerts that the rules of a reading write, or to all others. */
+function byRules(program: SeriesProgram, type: '=~' | '!~', { sources }: Reading): SeriesProgram {
   const alerts = new Set(sources.flatMap(({ rule }) => rule.alerting?.name ?? []));
-  if (program.metric !== undefined && alerts.size > 0) return withValues(program, ALERT_NAME, '!~', alerts);
-  return withNames(program, '!~', new Set(metrics));
+  if (program.metric !== undefined && alerts.size > 0) return withValues(program, ALERT_NAME, type, alerts);
+  return withNames(program, type, new Set(sources.flatMap(({ rule }) => metricsOf(rule))));
 }
 
 function shortestInterval({ sources }: Reading): number {

@@ -108,10 +108,8 @@ function compileRule(scope: Scope): VectorProgram {
   const { expression } = scope.node.rule;
   const trial = emptyDependencies();
   compileResult(expression, { ...scope, dependencies: trial });
-  const partitionBy = [...trial.leaves.values()].reduce(
-    (common, leaf) => intersect(common, leaf.partitionBy),
-    scope.partitionBy,
-  );
+  const allowed = [...Array.from(trial.leaves.values(), (leaf) => leaf.partitionBy), ...trial.constants];
+  const partitionBy = allowed.reduce((common, own) => intersect(common, own), scope.partitionBy);
   return compileResult(expression, { ...scope, partitionBy });
 }
 

@@ -108,7 +108,7 @@ function compileCall(call: Call, scope: Scope): VectorProgram {
   if (compile !== undefined) return compile(call, scope);
   const vectorAt = args.findIndex((argument) => typeOf(argument) === 'vector');
   const body = args[vectorAt];
-  if (body === undefined) return args.length === 0 ? compileDate(call) : compileLateParameter(call, scope);
+  if (body === undefined) return args.length === 0 ? compileDate(call, scope) : compileLateParameter(call, scope);
   const mapping = MAPPINGS.get(name);
   if (mapping !== undefined) return compileMapped(body, scope, mapping);
   const numbers = args.filter((_, index) => index !== vectorAt);
@@ -147,9 +147,10 @@ function compileLateParameter(call: Call, scope: Scope): VectorProgram {
 }
 
 /** Compiles a date function without an argument, such as `hour()`, which uses the evaluation time. */
-function compileDate(call: Call): VectorProgram {
+function compileDate(call: Call, scope: Scope): VectorProgram {
   const datePart = DATE_FUNCTIONS.get(call.name);
   if (datePart === undefined) return refuseCall(call);
+  scope.dependencies.constants.push(scope.partitionBy);
   return ({ isPrimary, timeMs }) => (isPrimary ? [{ labels: [], value: datePart(timeMs / 1000) }] : []);
 }
 
@@ -161,6 +162,7 @@ function compileConstantVector({ args: [number], span }: Call, scope: Scope): Ve
 /** Yields one element, in the primary partition. */
 function numberAsVector(number: Expression, scope: Scope): VectorProgram {
   const value = compileScalar(number, scope);
+  scope.dependencies.constants.push(scope.partitionBy);
   return (inputs) => (inputs.isPrimary ? [{ labels: [], value: value(inputs) }] : []);
 }
 

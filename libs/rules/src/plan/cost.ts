@@ -38,7 +38,7 @@ interface Sampling {
 /**
  * Estimates the cost of every planned rule. Scraped values are taken to be integers, and recorded ones not. Selectors
  * share the samples of a series, so a rule costs what its most expensive selector does, on the stream and in the
- * history.
+ * history. A recorded name is taken not to be sent as well.
  */
 export function estimateCosts(
   groups: readonly PlannedGroup[],
@@ -47,7 +47,7 @@ export function estimateCosts(
   const intervalOf = recordingIntervals(groups);
   const costOf = (planned: PlannedRule, evaluationMs: number): RuleCost => {
     const all = [planned, ...(planned.subqueries ?? [])];
-    const stream = bySelector(all.flatMap(({ leaves = [] }) => leaves)).map((leaves) =>
+    const stream = bySelector(all.flatMap(({ leaves = [] }) => leaves.filter(({ isSent }) => !isSent))).map((leaves) =>
       selectorCost(leaves, { intervalMs: scrapeIntervalMs, areIntegers: true }, evaluationMs),
     );
     const history = bySelector(all.flatMap(({ historyLeaves = [] }) => historyLeaves)).map((leaves) =>

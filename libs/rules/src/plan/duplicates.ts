@@ -19,7 +19,7 @@ export function withDuplicateLeaves(planned: PlannedGroup): PlannedGroup {
   return { ...planned, duplicateLeaves: [...new Map(leaves.map((leaf) => [leaf.id, leaf])).values()] };
 }
 
-/** Returns all leaves that a source evaluates for a group. Partials name them by their index in this list. */
+/** Returns all leaves that a source evaluates for a group. */
 export function sourceLeavesOf({ leaves, duplicateLeaves }: PlannedGroup): readonly Leaf[] {
   return duplicateLeaves === undefined ? leaves : [...leaves, ...duplicateLeaves];
 }

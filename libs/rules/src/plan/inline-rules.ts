@@ -1,24 +1,30 @@
 import type { Label } from '@tandem/prometheus/series';
-import { type Element, except, labelValue } from '@tandem/promql';
+import { type Element, except, type LabelFilter, labelValue, SeriesSet } from '@tandem/promql';
 import { type Expression, METRIC_NAME, type Selector } from '@tandem/promql/syntax';
 
+import { addSentLeaf } from './compile-leaf.ts';
 import type { VectorProgram } from './program.ts';
 import { refuseSyntax } from './refused-syntax.ts';
 import { recordElements, storable } from './rule.ts';
 import type { RuleNode } from './rule-graph.ts';
 import { PlanRefusal, refuse, type Scope } from './scope.ts';
+import { compileInstantSelector } from './series-program.ts';
 
 /** The expression compiler is passed in, because it and this file call each other recursively. */
 type Compile = (expression: Expression, scope: Scope) => VectorProgram;
 
 /**
  * Compiles a selector of recorded series by inlining the rules that record them. They are evaluated at the same
- * timestamp, as when Prometheus runs them in order. Returns `undefined` if the selector cannot be read that way.
+ * timestamp, as when Prometheus runs them in order. Sent series are selected too, unless a result has their labels.
+ * Returns `undefined` if the selector cannot be read that way.
  */
 export function inlineRules(selector: Selector, scope: Scope, compile: Compile): VectorProgram | undefined {
-  const { sources, fromHistory } = scope.graph.readingOf(selector);
+  const reading = scope.graph.readingOf(selector);
+  const { sources, fromHistory } = reading;
   if (sources.length === 0 || fromHistory) return undefined;
   const programs = sources.map((node) => ({ rule: node.rule, program: inlineRule(node, selector, scope, compile) }));
+  const partitionBy = sources.reduce(partitioningOf, scope.partitionBy);
+  const sentLeaf = addSentLeaf(compileInstantSelector(selector), selector, reading, { ...scope, partitionBy });
   return (inputs) => {
     const { cluster } = inputs;
     const valueOf = (labels: readonly Label[], name: string): string =>
@@ -30,14 +36,21 @@ export function inlineRules(selector: Selector, scope: Scope, compile: Compile):
           selected.push(element);
       }
     }
-    return selected;
+    const sent = inputs.elementsOf(sentLeaf);
+    if (sent.length === 0) return selected;
+    const recorded = new SeriesSet(selected);
+    return [...selected, ...sent.filter(({ labels }) => !recorded.has(labels))];
   };
 }
 
-/** The labels that the inlined rule sets cannot be used to partition its input. */
+/** The labels that an inlined rule sets cannot be used to partition its input. */
+function partitioningOf(ofReader: LabelFilter, { rule }: RuleNode): LabelFilter {
+  return except(ofReader, [METRIC_NAME, ...rule.labels.map(({ name }) => name)]);
+}
+
 function inlineRule(node: RuleNode, reader: Selector, scope: Scope, compile: Compile): VectorProgram {
-  const { expression, labels, record } = node.rule;
-  const partitionBy = except(scope.partitionBy, [METRIC_NAME, ...labels.map(({ name }) => name)]);
+  const { expression, record } = node.rule;
+  const partitionBy = partitioningOf(scope.partitionBy, node);
   scope.dependencies.inlined.add(node);
   try {
     refuseSyntax(node.written.expression);

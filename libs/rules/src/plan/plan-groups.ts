@@ -6,6 +6,7 @@ import { type CompiledRule, compileRules } from './compile-rules.ts';
 import type { PlannedGroup, PlannedRule, PlannedSubquery } from './planned-group.ts';
 import { primariesOf } from './primaries.ts';
 import type { Leaf } from './program.ts';
+import { queryOffsetsOf } from './query-offsets.ts';
 import { isAlerting, type RecordingRule, type Refusal, type RuleGroup } from './rule.ts';
 import { RuleGraph, type RuleNode } from './rule-graph.ts';
 
@@ -32,8 +33,6 @@ export interface PlanOptions {
   readonly defaultStepMs?: number;
   /** Whether a stream aggregation records a metric. */
   readonly isAggregated?: (metric: string) => boolean;
-  /** Metrics that rules read from the stream as well, even if a rule records them. Unit tests supply such series. */
-  readonly alsoStreamed?: ReadonlySet<string>;
   /** Whether other rules, which are planned apart, may write alerts into the same history. */
   readonly hasOtherAlerts?: boolean;
   /** Gives a further reason to refuse a rule. */
@@ -45,7 +44,7 @@ export function planGroups(all: readonly RuleGroup[], options: PlanOptions): Pla
   const { maxWindowMs, longWindowProblem, defaultStepMs = 60_000, isAggregated = () => false } = options;
   const { hasOtherAlerts, problemOf } = options;
   const groups = all.filter(({ isBorrowed }) => isBorrowed !== true);
-  const graph = new RuleGraph(all, defaultStepMs, options.alsoStreamed);
+  const graph = new RuleGraph(all, defaultStepMs);
   const { compiled, refusals } = compileRules(
     { graph, isAggregated, maxWindowMs, longWindowProblem, hasOtherAlerts },
     problemOf,
@@ -54,14 +53,12 @@ export function planGroups(all: readonly RuleGroup[], options: PlanOptions): Pla
     compiled.map(({ node }) => node),
     graph,
   );
-  // Groups that use the history wait equally long. Every source then sends their evaluations in the same order.
-  const withHistory = new Set(compiled.filter(({ node }) => graph.usesHistory(node)).map(({ node }) => node.group));
-  const queryOffsetMs = Math.max(0, ...[...withHistory].map((group) => group.queryOffsetMs));
+  const offsetOf = queryOffsetsOf(graph);
   const apart = groupsWithClusterLanes(graph);
   return {
     groups: groups.map((group) => {
       const own = compiled.filter(({ node }) => node.group === group);
-      const timed = withHistory.has(group) ? { ...group, queryOffsetMs } : group;
+      const timed = offsetOf(group) === group.queryOffsetMs ? group : { ...group, queryOffsetMs: offsetOf(group) };
       return {
         ...planGroup(timed, own, graph, primaries.get(group)),
         laneScheme: apart.has(group) ? PER_CLUSTER : PER_TENANT,
@@ -155,7 +152,8 @@ function distinct(leaves: readonly ReadonlyMap<string, Leaf>[]): readonly Leaf[]
 
 /**
  * The id covers everything that decides the group's partials: its rules, the rules inlined into them, its primary and
- * the leaves that go there. Ids are stored, so that of a group without a primary must never change.
+ * the leaves that go there. Ids are stored, so that of a group without a primary must never change. The leaves of
+ * sent series are left out, because a release without them passes over their partials.
  */
 function computeGroupId(
   group: RuleGroup,
@@ -169,7 +167,7 @@ function computeGroupId(
     nodes.map(({ rule: { record, text, labels, alerting } }) => [record, text, labels, ...definitionOf(alerting)]),
   );
   const onPrimary = compiled.flatMap(({ node, leaves }, index) =>
-    graph.isOnPrimary(node) ? [[index, ...leaves.keys()]] : [],
+    graph.isOnPrimary(node) ? [[index, ...[...leaves.values()].flatMap(({ id, isSent }) => (isSent ? [] : [id]))]] : [],
   );
   const value = JSON.stringify([
     intervalMs,

@@ -98,6 +98,11 @@ export function hasExactResults(planned: PlannedGroup): boolean {
   return hasRecordingRules(planned) || planned.stepsMs.length > 0;
 }
 
+/** Whether any rule or subquery of a group reads the history or writes to it. */
+export function usesHistory({ historyLeaves, rules }: PlannedGroup): boolean {
+  return historyLeaves.length > 0 || rules.some(({ isInHistory }) => isInHistory);
+}
+
 /** Whether a replay cannot reproduce the last output, so that a partition's next owner must read it back. */
 export function dependsOnOutput({ isCumulative, historyLeaves }: PlannedGroup): boolean {
   return isCumulative || historyLeaves.length > 0;

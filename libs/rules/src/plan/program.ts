@@ -76,6 +76,14 @@ export interface Leaf {
   readonly perCluster?: ClusterLabels;
   /** Whether it also has a partial for each HA cluster that has sent any samples lately. */
   readonly listsClusters?: boolean;
+  /** Whether it selects what senders send under the name of a rule. Each series keeps all its labels. */
+  readonly isSent?: boolean;
+  /** A leaf over recorded series also has the results of such a leaf. */
+  readonly sent?: {
+    readonly leaf: Leaf;
+    /** Whether a sent series counts in place of a recorded one with the same labels. */
+    readonly isPreferred: boolean;
+  };
   /** It is set if the leaf selects only the series of this tenant. */
   readonly tenant?: string;
   /** With more series than this in a source, the rules that read it fail. */

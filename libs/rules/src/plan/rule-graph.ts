@@ -3,7 +3,13 @@ import { entryOf } from '@tandem/runtime/maps';
 
 import { withStepsOfBorrowed } from './borrowed-rules.ts';
 import { collectSelectors, isAlerting, mayRecord, metricsOf, type RecordingRule, type RuleGroup } from './rule.ts';
-import { expandSubqueries, isSubqueryMetric, type SubqueryRule } from './subqueries.ts';
+import {
+  expandSubqueries,
+  isSubqueryMetric,
+  shortestOffsetsOf,
+  type StepOptions,
+  type SubqueryRule,
+} from './subqueries.ts';
 
 /** A recording rule or the hidden rule of a subquery. */
 export interface RuleNode {
@@ -24,7 +30,7 @@ export interface Reading {
   readonly sources: readonly RuleNode[];
   /** Whether it reads them from the history. Otherwise they are inlined, or left out if it reads the stream. */
   readonly fromHistory: boolean;
-  /** Whether it also selects series of the stream. */
+  /** Whether it selects series of the stream that none of those rules could record, by their name or `alertname`. */
   readonly fromStream: boolean;
 }
 
@@ -38,26 +44,23 @@ export class RuleGraph {
   readonly nodes: readonly RuleNode[];
   readonly #byMetric = new Map<string, RuleNode[]>();
   readonly #readings = new Map<Selector, Reading>();
-  /** Metrics that the stream must have too, because a rule that records them reads nothing else by that name. */
-  readonly #alsoStreamed: Set<string>;
+  readonly #isInCycle = new Map<RuleNode, boolean>();
   readonly #readsHistory = new Set<RuleNode>();
   readonly #inHistory = new Set<RuleNode>();
   /** How many expressions are inlined into each rule, directly or not. */
   readonly #inlined = new Map<RuleNode, number>();
 
   /** @param defaultStepMs the step of subqueries that have none */
-  constructor(groups: readonly RuleGroup[], defaultStepMs: number, alsoStreamed: Iterable<string> = []) {
-    this.#alsoStreamed = new Set(alsoStreamed);
+  constructor(groups: readonly RuleGroup[], defaultStepMs: number) {
     const borrowed = groups.filter(({ isBorrowed }) => isBorrowed);
-    this.nodes = groups
-      .flatMap((group) =>
-        group.rules.flatMap(withQueries).flatMap((written) => nodesOf(written, group, defaultStepMs, borrowed)),
-      )
+    const rules = groups.flatMap((group) => group.rules.flatMap(withQueries).map((written) => ({ written, group })));
+    const steps = { defaultStepMs, shortestOffsets: shortestOffsetsOf(rules, defaultStepMs) };
+    this.nodes = rules
+      .flatMap(({ written, group }) => nodesOf(written, group, steps, borrowed))
       .map((node, order) => ({ ...node, order }));
     for (const node of this.nodes) {
       for (const metric of metricsOf(node.rule)) entryOf(this.#byMetric, metric, () => []).push(node);
     }
-    for (const node of this.nodes) if (this.#readsOnlyItself(node)) this.#alsoStreamed.add(node.rule.record);
     for (const node of this.nodes) {
       for (const selector of collectSelectors(node.rule.expression)) this.#connect(node, selector);
     }
@@ -93,25 +96,15 @@ export class RuleGraph {
 
   /** Whether a rule reads its own output, directly or through other rules. */
   isInCycle(node: RuleNode): boolean {
-    const read = new Set(this.#readBy(node));
-    for (const source of read) for (const next of this.#readBy(source)) read.add(next);
-    return read.has(node);
-  }
-
-  /** Whether series of this name are taken from the stream even though a rule records it. */
-  isAlsoStreamed(metric: string): boolean {
-    return this.#alsoStreamed.has(metric);
+    return entryOf(this.#isInCycle, node, () => {
+      const read = new Set(this.#readBy(node));
+      for (const source of read) for (const next of this.#readBy(source)) read.add(next);
+      return read.has(node);
+    });
   }
 
   #readBy({ rule }: RuleNode): readonly RuleNode[] {
     return collectSelectors(rule.expression).flatMap((selector) => this.readingOf(selector).sources);
-  }
-
-  #readsOnlyItself(node: RuleNode): boolean {
-    return collectSelectors(node.written.expression).some((selector) => {
-      if (metricOf(selector) !== node.written.record || node.written.alerting !== undefined) return false;
-      return this.#sourcesOf(selector, node).every(({ written }) => written === node.written);
-    });
   }
 
   #sourcesOf(selector: Selector, reader: RuleNode): readonly RuleNode[] {
@@ -132,7 +125,7 @@ export class RuleGraph {
     const metric = metricOf(selector);
     // The replicas may have alerting rules of their own. A selector of alerts is therefore never inlined.
     const readsAlerts = sources.some(({ rule }) => rule.alerting !== undefined);
-    const fromStream = metric === undefined || readsAlerts || this.#alsoStreamed.has(metric);
+    const fromStream = metric === undefined || readsAlerts;
     const isInstant = selector.rangeMs === undefined && (selector.offsetMs ?? 0) === 0;
     // `/federate` serves recorded series anyway, so a selector of raw series for it need not move their rules.
     const isOnlyRaw = metric === undefined && reader.rule.record === '';
@@ -154,7 +147,9 @@ export class RuleGraph {
     const isSmall = this.#inlinedInto(source) <= MAX_INLINED;
     // A cluster's rule sees only its share of the partials, and a rule for all clusters has another partitioning.
     const isSameReach = (source.group.perCluster === undefined) === (reader.group.perCluster === undefined);
-    const isInTime = isSameTime || source.group.isBorrowed === true;
+    // A group that waits longer has not come to the reader's time yet.
+    const hasRun = isSameTime && source.group.queryOffsetMs <= reader.group.queryOffsetMs;
+    const isInTime = hasRun || source.group.isBorrowed === true;
     return isInTime && isSameReach && isSmall && source.order < reader.order && !this.#readsHistory.has(source);
   }
 
@@ -170,10 +165,10 @@ function withQueries(rule: RecordingRule): readonly RecordingRule[] {
 function nodesOf(
   written: RecordingRule,
   group: RuleGroup,
-  defaultStepMs: number,
+  steps: StepOptions,
   borrowed: readonly RuleGroup[],
 ): readonly Omit<RuleNode, 'order'>[] {
-  const { rule, subqueries } = expandSubqueries(withStepsOfBorrowed(written, borrowed), defaultStepMs, group);
+  const { rule, subqueries } = expandSubqueries(withStepsOfBorrowed(written, borrowed), steps, group);
   return [
     ...subqueries.map((subquery) => ({ rule: subquery, written, group, intervalMs: subquery.stepMs, offsetMs: 0 })),
     { rule, written, group, intervalMs: group.intervalMs, offsetMs: group.evaluationOffsetMs },

@@ -6,7 +6,7 @@ import type { Expression, Selector } from '@tandem/promql/syntax';
 
 import type { Leaf, VectorProgram } from './program.ts';
 import { collectSelectors } from './rule.ts';
-import type { RuleGraph, RuleNode } from './rule-graph.ts';
+import type { Reading, RuleGraph, RuleNode } from './rule-graph.ts';
 import { compileInstantSelector, LOOKBACK_MS } from './series-program.ts';
 
 export const KEY_LENGTH = 6;
@@ -15,6 +15,8 @@ export const KEY_LENGTH = 6;
 export interface Window {
   /** Equal windows have the same key. Keys are stored. */
   readonly key: string;
+  /** A long window of series that are sent under a recorded name has the key of the recorded ones' window here. */
+  readonly alias?: string;
   /** `source` or `history`, as in parts. */
   readonly stage: string;
   /** Each matcher as a text. They are stored too. */
@@ -86,14 +88,25 @@ export function readsOfRules(graph: RuleGraph, maxWindowMs: number): ReadonlyMap
       const reading = graph.readingOf(selector);
       // A selector without a metric name may match the series of its own alert, which has no past to wait for.
       const sources = reading.sources.flatMap((source) => (source.rule.alerting ? [] : (all.get(source) ?? [])));
-      const windows = [
-        ...(reading.fromStream ? [windowOf(selector, 'source', [], maxWindowMs)] : []),
-        ...(reading.fromHistory ? [windowOf(selector, 'history', sources, maxWindowMs)] : []),
-      ];
-      selectors.set(selector, { windows, sources });
+      selectors.set(selector, { windows: windowsOfSelector(selector, reading, sources, maxWindowMs), sources });
     }
   }
   return all;
+}
+
+function windowsOfSelector(
+  selector: Selector,
+  { fromStream, fromHistory }: Reading,
+  sources: readonly RuleReads[],
+  maxWindowMs: number,
+): readonly Window[] {
+  const ofStream = windowOf(selector, 'source', [], maxWindowMs);
+  if (!fromHistory) return fromStream ? [ofStream] : [];
+  const ofHistory = windowOf(selector, 'history', sources, maxWindowMs);
+  if (fromStream) return [ofStream, ofHistory];
+  // Sent series lack no more of a window in memory than the recorded ones do. Only their parts must be filled.
+  if (!isLong(ofStream) || sources.some(({ isSubquery }) => isSubquery)) return [ofHistory];
+  return [{ ...ofStream, alias: ofHistory.key, leaf: { ...ofStream.leaf, isSent: true } }, ofHistory];
 }
 
 function windowOf(selector: Selector, stage: string, sources: readonly RuleReads[], maxWindowMs: number): Window {

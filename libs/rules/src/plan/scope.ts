@@ -32,10 +32,12 @@ export interface Dependencies {
   readonly historyLeaves: Map<string, Leaf>;
   /** The rules whose expressions have become part of this one. */
   readonly inlined: Set<RuleNode>;
+  /** What each constant may be partitioned by. It is on the primary, so the labels that it is given cannot count. */
+  readonly constants: LabelFilter[];
 }
 
 export function emptyDependencies(): Dependencies {
-  return { leaves: new Map(), historyLeaves: new Map(), inlined: new Set() };
+  return { leaves: new Map(), historyLeaves: new Map(), inlined: new Set(), constants: [] };
 }
 
 /** Aborts the compilation of a rule that cannot be computed on the stream. */

@@ -24,18 +24,38 @@ export interface ExpandedRule {
 /** A subquery that stands for a selector. It keeps the matchers, from which `absent_over_time` takes its labels. */
 export interface SelectorAsSubquery extends Subquery, Partial<Pick<Selector, 'matchers'>> {}
 
-/** @param defaultStepMs the step of `[1h:]`, which in Prometheus is the global evaluation interval */
+export interface StepOptions {
+  /** The step of `[1h:]`, which in Prometheus is the global evaluation interval. */
+  readonly defaultStepMs: number;
+  /** By the name of a subquery, the shortest query offset of the groups that have it. */
+  readonly shortestOffsets?: ReadonlyMap<string, number>;
+}
+
+export function shortestOffsetsOf(
+  rules: readonly { readonly written: RecordingRule; readonly group: GroupSettings }[],
+  defaultStepMs: number,
+): ReadonlyMap<string, number> {
+  const offsets = new Map<string, number>();
+  for (const { written, group } of rules) {
+    for (const { record } of expandSubqueries(written, { defaultStepMs }, group).subqueries)
+      offsets.set(record, Math.min(group.queryOffsetMs, offsets.get(record) ?? Infinity));
+  }
+  return offsets;
+}
+
 export function expandSubqueries(
   rule: RecordingRule,
-  defaultStepMs: number,
-  { perCluster, tenant }: Pick<GroupSettings, 'perCluster' | 'tenant'> = {},
+  { defaultStepMs, shortestOffsets }: StepOptions,
+  { perCluster, tenant, queryOffsetMs }: GroupSettings,
 ): ExpandedRule {
   const reach = `${perCluster === undefined ? '' : ' per cluster'}${tenant === undefined ? '' : ` of ${tenant}`}`;
   const subqueries = new Map<string, SubqueryRule>();
   const toSelector = ({ body, stepMs = defaultStepMs, matchers = [], ...window }: SelectorAsSubquery): Expression => {
     const text = rule.text.slice(body.span.from, body.span.to);
     // The name depends only on what is computed, so the steps outlast any other change to the rule.
-    const record = PREFIX + toHex(fingerprintOf([{ name: `${stepMs}${reach}`, value: text }]));
+    const shared = PREFIX + toHex(fingerprintOf([{ name: `${stepMs}${reach}`, value: text }]));
+    // The steps of a group that waits less may lack the late samples that this one waits for.
+    const record = queryOffsetMs > (shortestOffsets?.get(shared) ?? Infinity) ? `${shared}_${queryOffsetMs}` : shared;
     const expression = expand(body);
     if (!subqueries.has(record))
       subqueries.set(record, { text: rule.text, line: rule.line, record, labels: [], expression, stepMs });

@@ -5,6 +5,7 @@ import type { GroupPartial } from '@tandem/promql/aggregate';
 import { evaluateRules, partitionerOf } from '../../src/evaluate/merge-stage.ts';
 import { RecordedHistory } from '../../src/evaluate/recorded-history.ts';
 import { RecordedSeries } from '../../src/evaluate/recorded-series.ts';
+import { indexOf } from '../../src/evaluate/views.ts';
 import { SourceStage, UNSELECTED } from '../../src/evaluate/source-stage.ts';
 import { readRuleFile } from '../../src/files/read-rule-file.ts';
 import { planGroups } from '../../src/plan/plan-groups.ts';
@@ -76,7 +77,8 @@ export function partialsAt(
   timeMs: number,
 ): readonly ReadonlyMap<number, readonly GroupPartial[]>[] {
   const partitions = Array.from({ length: MERGE_PARTITIONS }, () => new Map<number, GroupPartial[]>());
-  for (const [index, leaf] of group.leaves.entries()) {
+  for (const leaf of group.leaves) {
+    const index = indexOf(group, 'on-time', leaf);
     for (const partial of sources.flatMap((source) => source.evaluate(timeMs, leaf))) {
       const partition = partitions[partitionerOf(leaf, MERGE_PARTITIONS, PRIMARY_PARTITION)(partial.labels)];
       partition?.set(index, [...(partition.get(index) ?? []), partial]);

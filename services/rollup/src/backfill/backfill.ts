@@ -112,13 +112,14 @@ export class Backfill {
     await this.#index.refresh(signal);
     const raw = selections.filter((selection) => selection.kind === 'raw');
     const computed = selections.filter(({ kind }) => kind !== 'raw');
-    const source = this.#stage('source', raw, partitions);
     const history = this.#stage('history', computed, 1);
     const layout = this.#options.layout();
     const places = new SeriesPlaces({ ...this.#options, layout, selections: raw, partitions, unpairedPartitions });
     const reader = new SpanReader({ ...this.#options, store, places, isNanStale });
-    if (raw.length > 0) {
-      await places.learnFromStream(this.#startedMs);
+    if (raw.length > 0) await places.learnFromStream(this.#startedMs);
+    const sent = raw.filter((selection) => !selection.isSent || places.live.has(selection));
+    const source = this.#stage('source', sent, partitions);
+    if (sent.length > 0) {
       const { toMs } = this.range;
       const stored = { fromMs: spanAt(0, toMs - source.keepMs).fromMs, toMs };
       for (const [partition, parts] of source.stores.entries()) {
@@ -142,6 +143,7 @@ export class Backfill {
     const { toMs } = this.range;
     let example: string | undefined;
     for (const selection of this.#options.selections.filter((each) => each.kind === 'raw')) {
+      if (selection.isSent) continue;
       const all = await reader.raw(selection, { fromMs: toMs - LOOKBACK_MS, toMs });
       if (all.some(({ labels }) => places.find(labels) !== undefined)) return;
       example ??= all[0] && seriesText(all[0].labels);

@@ -19,6 +19,8 @@ interface Common {
 export interface RawSelection extends Common {
   readonly kind: 'raw';
   readonly matchers: readonly Matcher[];
+  /** It is set if a rule records the name too. The store then has its results, so only the stream's series count. */
+  readonly isSent?: true;
 }
 
 /** The output of a rule, or the steps of a subquery. */
@@ -53,13 +55,16 @@ export function selectionsOf(
 function rawSelections(leaves: readonly Leaf[]): readonly RawSelection[] {
   const widestFirst = leaves
     .filter(({ long }) => long !== undefined)
-    .map((leaf) => ({ matchers: leaf.program.matchers, reachMs: longReachOf([leaf]) }))
+    .map((leaf) => ({ matchers: leaf.program.matchers, reachMs: longReachOf([leaf]), isSent: leaf.isSent === true }))
     .sort((a, b) => b.reachMs - a.reachMs || a.matchers.length - b.matchers.length);
   const selections: RawSelection[] = [];
-  for (const { matchers, reachMs } of widestFirst) {
+  for (const { matchers, reachMs, isSent } of widestFirst) {
     const texts = new Set(matchers.map(matcherText));
-    const isIncluded = selections.some((other) => other.matchers.every((matcher) => texts.has(matcherText(matcher))));
-    if (!isIncluded) selections.push({ kind: 'raw', text: selectorText(matchers), matchers, reachMs });
+    const isIncluded = selections.some(
+      (other) => (isSent || !other.isSent) && other.matchers.every((matcher) => texts.has(matcherText(matcher))),
+    );
+    if (!isIncluded)
+      selections.push({ kind: 'raw', text: selectorText(matchers), matchers, reachMs, ...(isSent && { isSent }) });
   }
   return selections;
 }

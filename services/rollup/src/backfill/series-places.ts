@@ -1,7 +1,7 @@
 import { readToBarrier, type RecordReader } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
-import { FingerprintMap, isSelected, labelValue, sortedLabels } from '@tandem/promql';
+import { FingerprintMap, labelValue, matchesAll, sortedLabels } from '@tandem/promql';
 import { isWatermark } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 import { decodeName, type PartSeries, UNSEALED_MS } from '@tandem/rules/parts';
@@ -43,6 +43,8 @@ export class SeriesPlaces {
   readonly #places: Place[] = [];
   /** The labels of a selected series that the stream has now. */
   liveExample: readonly Label[] | undefined;
+  /** The selections of which the stream has series now. */
+  readonly live = new Set<RawSelection>();
 
   constructor(options: SeriesPlacesOptions) {
     this.#options = options;
@@ -108,8 +110,10 @@ export class SeriesPlaces {
   }
 
   #add(labels: readonly Label[], place: Place): number {
-    if (!isSelected(this.#options.selections, labels)) return SKIPPED;
-    this.liveExample ??= labels;
+    const selecting = this.#options.selections.filter(({ matchers }) => matchesAll(matchers, labels));
+    if (selecting.length === 0) return SKIPPED;
+    for (const selection of selecting) this.live.add(selection);
+    if (selecting.some(({ isSent }) => !isSent)) this.liveExample ??= labels;
     return this.#places.push({ ...place }) - 1;
   }
 }

@@ -49,7 +49,8 @@ export class SpanReader {
   async read(selection: Selection, span: TimeRange): Promise<readonly PlacedSeries[]> {
     if (selection.kind !== 'raw') return this.#computed(selection, span);
     const { places } = this.#options;
-    const all = await this.raw(selection, span);
+    const stored = await this.raw(selection, span);
+    const all = selection.isSent ? stored.filter(({ labels }) => places.find(labels) !== undefined) : stored;
     return all.map((series) => this.#encode(series.labels, this.#entriesOf(series), places.placeOf(series.labels)));
   }
 

@@ -1,6 +1,6 @@
 import type { Label } from '@tandem/prometheus/series';
 import { seriesKey } from '@tandem/promql';
-import { CLUSTER, clusterLabelOf, isEvaluation, type PlannedGroup } from '@tandem/rules/groups';
+import { CLUSTER, clusterLabelOf, indexOf, isEvaluation, type PlannedGroup } from '@tandem/rules/groups';
 import { type Lane, tenantOf } from '@tandem/rules/lanes';
 
 import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
@@ -16,7 +16,7 @@ export class DuplicateSeries {
     for (const lane of this.#byLane.keys()) if (includes(lane)) this.#byLane.delete(lane);
     for (const [lane, partials] of lanes) {
       const duplicates = (planned.duplicateLeaves ?? []).flatMap(
-        (_, at) => partials.get(planned.leaves.length + at) ?? [],
+        (leaf) => partials.get(indexOf(planned, 'on-time', leaf)) ?? [],
       );
       const { perCluster } = planned.group;
       const cluster = perCluster && clusterLabelOf(perCluster, tenantOf(lane));

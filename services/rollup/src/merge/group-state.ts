@@ -70,6 +70,8 @@ export class GroupState {
   readonly #earlierLanes: Position;
   /** How far the alerts had come when this state first recorded. A new primary may repeat those ticks. */
   #alerted: Position | undefined;
+  /** How far earlier primaries have evaluated them. */
+  #alertedElsewhere: readonly Position[] = [];
 
   constructor(options: GroupStateOptions) {
     const { planned, sources, limits, isPrimary, last, isFederatedOnly, hasBegun, outset, engine } = options;
@@ -120,6 +122,11 @@ export class GroupState {
       return isBefore && this.inherits(labels);
     });
     this.#merger.restore(this.#byLane(running));
+  }
+
+  /** Leaves out the evaluations of alerts that an earlier primary has done. A repeat would read their own results. */
+  passOverAlerts(done: readonly Position[]): void {
+    this.#alertedElsewhere = done.map((position) => this.planned.laneScheme.adopt(position));
   }
 
   /** Whether the group's primary takes over a series from earlier versions, and ends it if need be. */
@@ -203,9 +210,10 @@ export class GroupState {
         this.#evaluateFor(lane, timeMs, lanes.get(lane), { pass: 'whole', isReplayed: true, missing });
     }
     if (!this.isNew(evaluation)) return [];
-    const alerted = (this.#alerted ??= this.#alertedBy(before));
+    const alerted = [(this.#alerted ??= this.#alertedBy(before)), ...this.#alertedElsewhere];
     const isDue = (lane: Lane): boolean =>
-      (this.#newPassOf(lane, evaluation) ?? 'recording') !== 'recording' && timeMs > timeOf(alerted, lane);
+      (this.#newPassOf(lane, evaluation) ?? 'recording') !== 'recording' &&
+      alerted.every((position) => timeMs > timeOf(position, lane));
     const alerts = this.#alerts.begin(planned, this.isPrimary, { timeMs, lanes: all, includes: isDue, missing });
     const results = [...new Set([...all, ...alerts.keys()])].flatMap((lane) => {
       const pass = this.#newPassOf(lane, evaluation);

@@ -1,7 +1,14 @@
 import { type LogRecord, readToBarrier } from '@tandem/log';
 import { HEADER, isBody, isProvisional, isSubquerySteps, readHeader } from '@tandem/records';
 import { UNSELECTED } from '@tandem/rules/source';
-import { type ClusterLabels, dueRules, LOOKBACK_MS, nextTick, type PlannedGroup } from '@tandem/rules/groups';
+import {
+  type ClusterLabels,
+  dueRules,
+  LOOKBACK_MS,
+  nextTick,
+  type PlannedGroup,
+  usesHistory,
+} from '@tandem/rules/groups';
 import { type Lane, laneOf, type Position, recordedTimeOf, slowestOf } from '@tandem/rules/lanes';
 import type { MergeRules, RecordedHistory } from '@tandem/rules/merge';
 
@@ -48,7 +55,7 @@ interface PrimaryHistoryOptions extends LogAccess {
 export class PrimaryHistory {
   readonly #options: PrimaryHistoryOptions;
   #history: RecordedHistory | undefined;
-  /** The time of the evaluation for which the history was read from the log, by the `primary` of its group. */
+  /** When the evaluation for which the history was read from the log was due, by the `primary` of its group. */
   readonly #readAtMs = new Map<PlannedGroup['primary'], number>();
   #newestMs: number;
   /** The clusters that evaluations see at an earlier time. */
@@ -77,28 +84,34 @@ export class PrimaryHistory {
     const due = this.#options.groups.includes(planned) ? dueRules(planned, timeMs) : [];
     const leaves = due.flatMap(({ historyLeaves = [] }) => historyLeaves);
     const isUsed = leaves.length > 0 || due.some(({ isInHistory }) => isInHistory);
-    // Other groups have their own query offset, so their times must not move the history on. Without any history,
-    // they let the parts of earlier rules expire.
+    // Other groups go at their own pace, so their times must not move the history on. Without any history, they let
+    // the parts of earlier rules expire.
     if (!isUsed && this.#options.groups.some(({ historyLeaves }) => historyLeaves.length > 0)) return;
     // Until a new reader starts, other partitions may have recorded the series that it reads. A group has waited
     // only for the earlier ticks of those that it shares a history with.
-    const isBehind = isFirst && isUsed && timeMs > (this.#readAtMs.get(planned.primary) ?? -Infinity);
+    const dueMs = timeMs + planned.group.queryOffsetMs;
+    const isBehind = isFirst && isUsed && dueMs > (this.#readAtMs.get(planned.primary) ?? -Infinity);
     if (this.#history === undefined || isBehind || this.#options.past.hasNewSteps) {
-      this.#history = await this.#read(timeMs);
-      this.#readAtMs.set(planned.primary, timeMs);
+      this.#history = await this.#read(timeMs, dueMs);
+      this.#readAtMs.set(planned.primary, dueMs);
     }
     const { windows } = this.#history;
     windows.passTime(Math.max(timeMs, this.#newestMs));
-    await this.#options.longWindows.prepare(windows, { leaves, timeMs, oldestMs: this.#oldestMs(timeMs) });
+    await this.#options.longWindows.prepare(windows, {
+      leaves,
+      timeMs,
+      oldestMs: Math.min(timeMs, this.#oldestMs(dueMs)),
+    });
     if (timeMs <= this.#newestMs) return;
     this.#newestMs = timeMs;
     const readers = this.#readers();
+    const slowestMs = this.#slowestMs(dueMs);
     windows.sweep((tenant, cluster) => {
       const lastMs = readers.map(([group, position]) =>
         recordedTimeOf(position, group.laneScheme.laneOf(tenant, cluster)),
       );
       // A cluster that turns out to be missing at the next evaluation is seen at its last scrape before this one.
-      const liveMs = Math.min(timeMs, ...lastMs) - (this.#options.clusterLabels === undefined ? 0 : CLOCK_SKEW_MS);
+      const liveMs = Math.min(slowestMs, ...lastMs) - (this.#options.clusterLabels === undefined ? 0 : CLOCK_SKEW_MS);
       return Math.min(liveMs, this.#missing.get(laneOf(tenant, cluster))?.lastSeenMs ?? Infinity);
     });
   }
@@ -117,13 +130,21 @@ export class PrimaryHistory {
     });
   }
 
-  /** Returns the earliest time at which any lane may still read the history. */
-  #oldestMs(timeMs: number): number {
-    return Math.min(timeMs, ...this.#readers().map(([group, position]) => nextTick(group, slowestOf(position))));
+  /** Returns the time that the group with the longest query offset has come to, when another is due at a time. */
+  #slowestMs(dueMs: number): number {
+    const users = this.#options.groups.filter(usesHistory);
+    const all = users.length > 0 ? users : this.#options.groups;
+    return dueMs - Math.max(0, ...all.map(({ group }) => group.queryOffsetMs));
+  }
+
+  /** Returns the earliest time at which any lane may still read the history, or a slower group write to it. */
+  #oldestMs(dueMs: number): number {
+    const next = this.#readers().map(([group, position]) => nextTick(group, slowestOf(position)));
+    return Math.min(this.#slowestMs(dueMs), ...next);
   }
 
   /** Reads all partitions, because a rule has had no primary before another read it, and primaries move. */
-  async #read(timeMs: number): Promise<RecordedHistory> {
+  async #read(timeMs: number, dueMs: number): Promise<RecordedHistory> {
     const { log, settings, partition: own, groups, commit, signal } = this.#options;
     const history = this.#options.engine.newHistory(groups, this.#options.clusterLabels, this.#options.ended);
     if (history.windows.reachMs === 0) return history;
@@ -132,7 +153,7 @@ export class PrimaryHistory {
     const { rollups: topic, partials } = settings.topics;
     const lastSeenTimes = Array.from(this.#missing.values(), ({ lastSeenMs }) => lastSeenMs);
     const lastMs = Math.min(
-      this.#oldestMs(timeMs),
+      this.#oldestMs(dueMs),
       this.#newestMs === -Infinity ? timeMs : this.#newestMs,
       ...lastSeenTimes,
     );
@@ -161,7 +182,7 @@ export class PrimaryHistory {
       }
     };
     await read(own, (record) => {
-      // Other groups have their own query offset, so only the times of selected series are in order.
+      // Other groups go at their own pace, so only the times of selected series count.
       if (elsewhere.length > 0 && this.#isSelected(history, record)) loadUntil(sampleTimeOf(record));
       if (isProvisional(record.headers)) this.#loadProvisional(history, record);
       else this.#load(history, record);

@@ -1,6 +1,6 @@
 import type { PartialsByLeaf } from '@tandem/promql/aggregate';
 import type { External } from '@tandem/rules/alerts';
-import { SourceStage } from '@tandem/rules/evaluate';
+import { onTime, SourceStage } from '@tandem/rules/evaluate';
 import { dueRules, nextTick, type PlannedGroup, type PlannedRule, reachOf } from '@tandem/rules/groups';
 import { levelAt, PER_TENANT } from '@tandem/rules/lanes';
 import { type LaneOutcome, MergeRules, type RecordedHistory } from '@tandem/rules/merge';
@@ -47,9 +47,7 @@ export class RuleRunner {
 
   constructor(groups: readonly PlannedGroup[]) {
     this.#groups = groups;
-    this.input = new SourceStage([
-      ...new Map(groups.flatMap(({ leaves }) => leaves.map((leaf) => [leaf.id, leaf]))).values(),
-    ]);
+    this.input = new SourceStage(groups.flatMap(({ leaves }) => leaves));
     this.#history = new MergeRules().newHistory(groups);
   }
 
@@ -79,38 +77,44 @@ export class RuleRunner {
     });
   }
 
-  /** Yields the ticks up to a time (Unix ms) in the service's order, and frees the samples that they leave behind. */
-  *advance(toMs: number): Generator<Tick, void, void> {
-    for (let timeMs = this.#nextMs(); timeMs <= toMs; timeMs = this.#nextMs()) {
-      this.input.sweep(timeMs);
-      this.#history.windows.sweep(() => timeMs);
-      for (const run of this.#runs) {
-        if (run.nextMs !== timeMs || timeMs >= run.untilMs) continue;
-        const { planned } = run.state;
-        run.nextMs = nextTick(planned, timeMs);
-        const lanes = new Map([[TENANT, this.#partialsAt(planned, timeMs)]]);
-        const evaluation = { timeMs, lanes, includes: () => true, missing: new Map(), position: levelAt(timeMs) };
-        for (const outcome of run.state.evaluate(evaluation, this.#history)) {
-          yield { ...outcome, group: run.group, timeMs };
-          this.#history.of(TENANT).add(timeMs, [], outcome.ended);
-        }
-      }
+  /**
+   * Yields ticks in the service's order, and frees the samples that they leave behind. Times are Unix ms.
+   *
+   * @param completeMs a tick runs if its time plus its group's query offset is not after this
+   * @param lastMs later ticks never run
+   */
+  *advance(completeMs: number, lastMs: number = completeMs): Generator<Tick, void, void> {
+    const openRuns = (): readonly Run[] => this.#runs.filter(({ nextMs, untilMs }) => nextMs < untilMs);
+    for (;;) {
+      const runs = openRuns().filter((run) => run.nextMs <= lastMs && dueMsOf(run) <= completeMs);
+      if (runs.length === 0) return;
+      const oldestMs = openRuns().reduce((leastMs, { nextMs }) => Math.min(leastMs, nextMs), Infinity);
+      this.input.sweep(oldestMs);
+      this.#history.windows.sweep(() => oldestMs);
+      const dueMs = runs.reduce((leastMs, run) => Math.min(leastMs, dueMsOf(run)), Infinity);
+      for (const run of runs.filter((each) => dueMsOf(each) === dueMs)) yield* this.#tick(run);
     }
   }
 
-  #nextMs(): number {
-    return this.#runs.reduce(
-      (first, { nextMs, untilMs }) => (nextMs < untilMs ? Math.min(first, nextMs) : first),
-      Infinity,
-    );
+  *#tick(run: Run): Generator<Tick, void, void> {
+    const { state, nextMs: timeMs } = run;
+    run.nextMs = nextTick(state.planned, timeMs);
+    const lanes = new Map([[TENANT, this.#partialsAt(state.planned, timeMs)]]);
+    const evaluation = { timeMs, lanes, includes: () => true, missing: new Map(), position: levelAt(timeMs) };
+    for (const outcome of state.evaluate(evaluation, this.#history)) {
+      yield { ...outcome, group: run.group, timeMs };
+      this.#history.of(TENANT).add(timeMs, [], outcome.ended);
+    }
   }
 
   #partialsAt(planned: PlannedGroup, timeMs: number): PartialsByLeaf {
     const due = new Set(dueRules(planned, timeMs).flatMap(({ leaves = [] }) => leaves.map(({ id }) => id)));
-    return new Map(
-      planned.leaves.map((leaf, index) => [index, due.has(leaf.id) ? this.input.evaluate(timeMs, leaf) : []]),
-    );
+    return onTime(planned, (leaf) => (due.has(leaf.id) ? this.input.evaluate(timeMs, leaf) : []));
   }
+}
+
+function dueMsOf({ group, nextMs }: Run): number {
+  return nextMs + group.group.queryOffsetMs;
 }
 
 /** Nested windows add up. The sum is also enough for subqueries that lie side by side. */

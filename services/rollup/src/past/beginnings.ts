@@ -1,6 +1,6 @@
 import { groupNameOf, LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
 import type { Position } from '@tandem/rules/lanes';
-import { isLong, type RuleReads, type Window, windowsOf } from '@tandem/rules/reads';
+import { isLong, type RuleReads, shortKeyOf, type Window, windowsOf } from '@tandem/rules/reads';
 import { entryOf } from '@tandem/runtime/maps';
 
 import type { StoredCheckpoint } from '../checkpoint/checkpoint.ts';
@@ -36,6 +36,17 @@ function keyedIn(planned: PlannedGroup): readonly Keyed[] {
   return [...readsIn([planned]), ...longWindowsIn([planned])];
 }
 
+/** This key is listed as having always run if a window began with the log, and has its past in a store. */
+function firstStartKeyOf({ key, alias = key }: Keyed): string {
+  return shortKeyOf(['first start', alias]);
+}
+
+interface RestoreAccess extends LogAccess {
+  readonly partition: number;
+  readonly loadedAtMs: number;
+  readonly hasStore: () => Promise<boolean>;
+}
+
 /** Knows the first tick of each rule and long window, across restarts. */
 export class Beginnings {
   readonly #begunMs: Map<string, number>;
@@ -48,7 +59,7 @@ export class Beginnings {
 
   /** Takes them from a partition's checkpoint. Only a partition without one makes this read the log. */
   static async restore(
-    access: LogAccess & { readonly partition: number; readonly loadedAtMs: number },
+    access: RestoreAccess,
     { begunMs, positions, writtenAtMs }: StoredCheckpoint,
     groups: readonly PlannedGroup[],
   ): Promise<Beginnings> {
@@ -64,7 +75,17 @@ export class Beginnings {
     // The first rules are new only to a log that has had samples for a while.
     const { log, settings, partition, loadedAtMs } = access;
     const { end } = await log.bounds(settings.topics.rollups, partition);
-    return always(end === 0 && (await hasSamplesBefore(access, loadedAtMs - LOOKBACK_MS)) ? [] : groups);
+    if (end === 0 && (await hasSamplesBefore(access, loadedAtMs - LOOKBACK_MS))) return always([]);
+    const windows = longWindowsIn(groups);
+    if (end > 0 || windows.length === 0 || !(await access.hasStore())) return always(groups);
+    // The long windows are new to the store's samples, so they begin with their first tick.
+    const keys = [...readsIn(groups).map(({ key }) => key), ...windows.map(firstStartKeyOf)];
+    return new Beginnings(keys.map((key) => [key, -Infinity]));
+  }
+
+  /** Whether a long window began with the log, and has its past in a store. */
+  isOfFirstStart(window: Window): boolean {
+    return this.#begunMs.has(firstStartKeyOf(window));
   }
 
   /** Returns a time (Unix ms), −∞ for what has always run, or nothing before the first tick. */
@@ -84,6 +105,8 @@ export class Beginnings {
     if (groups === this.#last?.groups) return this.#last.begunMs;
     const begunMs = new Map<string, number>();
     for (const { planned, recorded } of running) {
+      for (const window of longWindowsIn([planned]))
+        if (this.isOfFirstStart(window)) begunMs.set(firstStartKeyOf(window), -Infinity);
       for (const keyed of keyedIn(planned)) {
         const timeMs = this.of(keyed) ?? recorded?.atMs;
         if (timeMs === undefined) continue;

@@ -1,4 +1,4 @@
-// Which recording rules depend on a window whose past is being read from the log (see "New rules" in SPEC.md).
+// Which recording rules depend on a window whose past is being read (see "New rules" in SPEC.md).
 import type { Fill } from '@tandem/rules/merge';
 import { isAlerting, type PlannedGroup, type PlannedRule } from '@tandem/rules/groups';
 import { UNSEALED_MS } from '@tandem/rules/parts';
@@ -39,6 +39,8 @@ export class Filling {
   /** By the key of a window, its first tick here. The beginnings learn of that only at the next commit. */
   readonly #firstMs = new Map<string, number>();
   #logStarts: LogStarts = {};
+  /** It is only asked for once a window lacks something. */
+  #hasStore = true;
   #refreshedForMs = -Infinity;
 
   constructor(options: FillingOptions) {
@@ -77,11 +79,13 @@ export class Filling {
   async #refresh(timeMs: number): Promise<void> {
     const { index, hasStore, signal } = this.#options;
     await index.refreshFor(timeMs, signal);
-    this.#logStarts = await readLogStarts(this.#options, await hasStore());
+    this.#hasStore = await hasStore();
+    // A log that has lost nothing has nothing from before its first record either, so no rule waits for that time.
+    this.#logStarts = await readLogStarts(this.#options, true);
     this.#refreshedForMs = timeMs;
   }
 
-  /** Whether a window has lacked samples of the log at a tick, or within some time before it. */
+  /** Whether a window has waited for its fill at a tick, or within some time before it. */
   #lacks({ window, reader }: Dependency, tickMs: number, withinMs: number): boolean {
     const { beginnings, index, stepsAt } = this.#options;
     const filled = [...(isLong(window) ? [window] : []), ...window.sources.filter(({ isSubquery }) => isSubquery)];
@@ -91,7 +95,7 @@ export class Filling {
     if (!Number.isFinite(begunMs)) return false;
     const timeMs = Math.min(tickMs, Math.max(begunMs, tickMs - withinMs));
     const facts = { beginnings, index, logStarts: this.#logStarts, steps: stepsAt(timeMs), timeMs };
-    return new Wholeness(facts).awaitsLog(window, reader);
+    return new Wholeness({ ...facts, hasStore: this.#hasStore }).awaitsFill(window, reader);
   }
 
   #dependenciesOf(rule: RuleReads): readonly Dependency[] {

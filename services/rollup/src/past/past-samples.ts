@@ -13,13 +13,13 @@ import type { LogAccess } from '../settings.ts';
 /** By stage, the time since which the log has all its samples (Unix ms), or −∞ if it has lost none. */
 export type LogStarts = Readonly<Record<string, number>>;
 
-/** @param hasStore whether there is a past before the log's own, so that a log which has lost nothing lacks some too */
-export async function readLogStarts({ log, settings, signal }: LogAccess, hasStore = false): Promise<LogStarts> {
+/** @param hasOwnStart whether a log that has lost nothing begins with its first record, as it does beside a store */
+export async function readLogStarts({ log, settings, signal }: LogAccess, hasOwnStart = false): Promise<LogStarts> {
   const startOf = async (topic: string): Promise<number> => {
     let startMs = -Infinity;
     for (let partition = (await log.partitions(topic)) - 1; partition >= 0; partition--) {
       const { start: from, end: until } = await log.bounds(topic, partition);
-      if (from === until || (from === 0 && !hasStore)) continue;
+      if (from === until || (from === 0 && !hasOwnStart)) continue;
       const first = await firstRecordFrom(log, { topic, partition, signal }, { from, until });
       startMs = Math.max(startMs, first?.timestampMs ?? -Infinity);
     }

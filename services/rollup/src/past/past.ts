@@ -94,7 +94,8 @@ export class Past {
   static async start(options: PastOptions, { checkpoint, running, signal }: PastStart): Promise<Past> {
     const access = { ...options, signal };
     const { partition, onPrimary, now } = options;
-    const beginnings = await Beginnings.restore(access, checkpoint, running);
+    const isStoreNamed = async (): Promise<boolean> => (await options.storeFill?.()) !== undefined;
+    const beginnings = await Beginnings.restore({ ...access, hasStore: isStoreNamed }, checkpoint, running);
     const isRecent = (rule: RuleReads): boolean =>
       windowsOf(rule).some((window) =>
         [rule, ...(isLong(window) ? [window] : [])].some(
@@ -102,7 +103,7 @@ export class Past {
         ),
       );
     const hasRecent = readsIn(onPrimary).some(isRecent);
-    const hasStore = hasRecent && (await options.storeFill?.()) !== undefined;
+    const hasStore = hasRecent && (await isStoreNamed());
     const past = new Past(options, beginnings, hasRecent ? await readLogStarts(access) : {}, hasStore, signal);
     if (past.#uncomputed.size > 0) void past.#repeat(() => past.#computeSteps());
     const filler = partition === 0 ? new WindowFiller({ ...options, beginnings }) : undefined;

@@ -20,7 +20,7 @@ import type { LogStarts } from './past-samples.ts';
 
 /** All times are Unix ms. */
 export interface Facts {
-  readonly beginnings: Pick<Beginnings, 'of'>;
+  readonly beginnings: Pick<Beginnings, 'of' | 'isOfFirstStart'>;
   readonly index: Pick<PartIndex, 'coverageOf'>;
   readonly logStarts: LogStarts;
   /** By key, the times since which the history has the computed steps of new subqueries. */
@@ -64,16 +64,34 @@ export class Wholeness {
     for (const { selectors } of read) {
       for (const { sources } of selectors.values()) for (const source of sources) read.add(source);
     }
-    const lacksPast = (window: Window, reader: RuleReads): boolean =>
-      this.#isEdited(window, reader, rule) &&
-      this.#wholeFrom(window, reader) > this.#facts.timeMs &&
-      (!this.#hasAllOfLog(window) || this.#awaitsStore(window));
+    const lacksPast = (window: Window, reader: RuleReads): boolean => {
+      if (this.#facts.beginnings.isOfFirstStart(window)) return false;
+      if (!this.#isEdited(window, reader, rule) || this.#wholeFrom(window, reader) <= this.#facts.timeMs) return false;
+      return !this.#hasAllOfLog(window) || (window.leaf.isSent !== true && this.awaitsStore(window));
+    };
     return [...read].some((reader) => windowsOf(reader).some((window) => lacksPast(window, reader)));
   }
 
-  /** Whether a window lacks samples that the log has. */
-  awaitsLog(window: Window, reader: RuleReads): boolean {
+  /** Whether a window lacks samples that the log has, or waits for the store at a first start. */
+  awaitsFill(window: Window, reader: RuleReads): boolean {
+    if (this.#facts.beginnings.isOfFirstStart(window)) return this.awaitsFirstAnswer(window);
     return this.#wholeFrom(window, reader) > this.#facts.timeMs && !this.#hasAllOfLog(window);
+  }
+
+  /** Whether a window of the first start waits for the store to answer for the tenant, or without one for all. */
+  awaitsFirstAnswer(window: Window): boolean {
+    const { beginnings, index, tenant = null, timeMs } = this.#facts;
+    if (!beginnings.isOfFirstStart(window) || !this.awaitsStore(window)) return false;
+    return !index
+      .coverageOf(window)
+      .some((each) => each.tenant === tenant && each.toMs !== null && each.atMs <= timeMs);
+  }
+
+  /** Returns the time from which the service itself writes all samples into the parts of a window. */
+  writtenSince(window: Window, begunMs: number = this.begunMs(window)): number {
+    // A first tick can be earlier than the first samples, and the log has nothing from before those.
+    if (this.#facts.beginnings.isOfFirstStart(window)) return begunMs + LOOKBACK_MS;
+    return begunMs === -Infinity ? begunMs : sealedUntil(begunMs);
   }
 
   begunMs(of: Window | RuleReads): number {
@@ -86,6 +104,18 @@ export class Wholeness {
       .coverageOf(window)
       .filter(({ tenant }) => (tenant ?? this.#facts.tenant) === this.#facts.tenant);
     return own.map((coverage) => coveredBy(coverage, window, this.begunMs(window)));
+  }
+
+  /**
+   * Returns the new windows that the parts do not cover. They are counted back from the sealed time, which allows for
+   * evaluations that lag behind the clock.
+   */
+  lackingAmong(windows: readonly Window[], sealedMs: number): readonly Window[] {
+    return windows.filter((window) => {
+      if (this.#facts.beginnings.of(window) === -Infinity) return false;
+      const gaps = gapsIn({ fromMs: sealedMs - window.reachMs, toMs: sealedMs }, this.coveredOf(window));
+      return gaps.fromMs < gaps.toMs;
+    });
   }
 
   /**
@@ -138,15 +168,22 @@ export class Wholeness {
       const laterMs = history === undefined ? 0 : source.intervalMs + (isNew ? history.reachMs : 0);
       return weakest([this.#ofRule(source, judged)], laterMs);
     });
-    const fromStream = windows.some(({ stage }) => stage === 'source');
-    const countsAsWhole = (window: Window): boolean =>
-      this.#facts.isLogEnough === true && this.#isEdited(window, rule, judged.rule) && this.#hasAllOfLog(window);
+    const fromStream = windows.some(({ stage, leaf }) => stage === 'source' && leaf.isSent !== true);
     return {
-      wholeMs: Math.max(
-        ...windows.map((window) => (countsAsWhole(window) ? -Infinity : this.#wholeFrom(window, rule))),
-      ),
+      wholeMs: Math.max(...windows.map((window) => this.#countsAsWholeFrom(window, rule, judged.rule))),
       samples: weakest(fromStream ? [EXACT, ...samples] : samples),
     };
+  }
+
+  #countsAsWholeFrom(window: Window, reader: RuleReads, judged: RuleReads): number {
+    const { beginnings, isLogEnough = false } = this.#facts;
+    if (beginnings.isOfFirstStart(window)) {
+      if (!isLogEnough) return this.#wholeFrom(window, reader);
+      return this.awaitsFirstAnswer(window) ? this.#storeAwaitedUntil(window) : -Infinity;
+    }
+    // A store fills the sent series of a name together with the recorded ones, whose window is waited for.
+    const needsOnlyLog = window.leaf.isSent === true || (isLogEnough && this.#isEdited(window, reader, judged));
+    return needsOnlyLog && this.#hasAllOfLog(window) ? -Infinity : this.#wholeFrom(window, reader);
   }
 
   #ofRule(rule: RuleReads, judged: Judged): Certainty {
@@ -170,9 +207,13 @@ export class Wholeness {
   }
 
   /** A store that fails is asked again at the next span. It may never answer, so the wait ends with the one after. */
-  #awaitsStore(window: Window): boolean {
+  awaitsStore(window: Window): boolean {
     const { hasStore, timeMs } = this.#facts;
-    return hasStore === true && isLong(window) && timeMs < this.begunMs(window) + 2 * SPAN_MS;
+    return hasStore === true && isLong(window) && timeMs < this.#storeAwaitedUntil(window);
+  }
+
+  #storeAwaitedUntil(window: Window): number {
+    return this.begunMs(window) + 2 * SPAN_MS;
   }
 
   #hasAllOfLog(window: Window): boolean {
@@ -186,7 +227,7 @@ export class Wholeness {
     // Retention goes on while the log is read, so its oldest samples may never reach the parts.
     const fromMs = Math.max(this.#logStartOf(window), recordedMs) + LOOKBACK_MS;
     const covered = this.coveredOf(window).filter(({ atMs }) => atMs <= timeMs);
-    const gaps = gapsIn({ fromMs, toMs: sealedFrom(this.begunMs(window)) }, covered);
+    const gaps = gapsIn({ fromMs, toMs: this.writtenSince(window) }, covered);
     return gaps.fromMs >= gaps.toMs;
   }
 
@@ -197,13 +238,8 @@ export class Wholeness {
     const logStartMs = this.#logStartOf(window);
     // A log that begins after the rule did no longer tells what it had then.
     const wholeMs = isLong(window)
-      ? wholeFrom(window, Math.max(recordedMs, sealedFrom(begunMs)), this.coveredOf(window))
+      ? wholeFrom(window, Math.max(recordedMs, this.writtenSince(window, begunMs)), this.coveredOf(window))
       : Math.max(recordedMs, logStartMs < begunMs ? logStartMs : -Infinity) + window.reachMs;
     return wholeMs > begunMs ? wholeMs : -Infinity;
   }
-}
-
-/** Returns the time from which the service itself writes the parts of a window that began at a time. */
-export function sealedFrom(begunMs: number): number {
-  return begunMs === -Infinity ? begunMs : sealedUntil(begunMs);
 }

@@ -1,39 +1,26 @@
-import type { OutgoingRecord, RecordAppender } from '@tandem/log';
+import type { OutgoingRecord } from '@tandem/log';
 import type { TimeRange } from '@tandem/promql/window';
 import type { WindowCoverage } from '@tandem/records';
 import type { MergeRules } from '@tandem/rules/merge';
-import { LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
+import type { PlannedGroup } from '@tandem/rules/groups';
 import { sealedUntil, spanAt, spansOf } from '@tandem/rules/parts';
 import { shortKeyOf, type Window } from '@tandem/rules/reads';
-import type { Logger } from '@tandem/runtime/telemetry';
 
 import { coverageOf, gapsIn } from '../long-windows/coverage.ts';
-import type { SharedParts } from '../long-windows/long-windows.ts';
 import { DELETED_STAGE, LOG_WRITER } from '../long-windows/part-index.ts';
 import { PartStore } from '../long-windows/part-store.ts';
-import type { LogAccess } from '../settings.ts';
-import { type Beginnings, longWindowsIn } from './beginnings.ts';
+import { longWindowsIn } from './beginnings.ts';
 import { type LogStarts, PastSamples, piecesOf, readLogStarts } from './past-samples.ts';
 import { PastSteps } from './past-steps.ts';
-import { sealedFrom, Wholeness } from './wholeness.ts';
+import { StoreFiller, type StoreFillerOptions } from './store-filler.ts';
+import { Wholeness } from './wholeness.ts';
 
 /** A deletion stays on record this much longer, because evaluations may lag behind the clock. */
 const DELETION_MARGIN_MS = 2 * 86_400_000;
 
-/** Fills some of a tenant's windows from a store. It resolves to whether the store had anything. */
-export type StoreFill = (tenant: string, windows: readonly Window[], signal: AbortSignal) => Promise<boolean>;
-
-export interface FillerOptions extends LogAccess {
-  readonly log: LogAccess['log'] & RecordAppender;
-  readonly parts: SharedParts;
+export interface FillerOptions extends StoreFillerOptions {
   readonly engine: MergeRules;
   readonly groups: readonly PlannedGroup[];
-  readonly beginnings: Beginnings;
-  /** Resolves to nothing while no store is set. */
-  readonly storeFill?: (() => Promise<StoreFill | undefined>) | undefined;
-  readonly logger: Logger;
-  /** Wall clock, Unix ms. */
-  readonly now: () => number;
 }
 
 /** Writes the parts that new long windows lack, and keeps the records of what the parts cover. */
@@ -42,13 +29,13 @@ export class WindowFiller {
   readonly #windows: readonly Window[];
   /** The windows that have no record yet which says that a rule selects them. */
   #unlisted: readonly Window[];
-  /** The tenants for which the store had nothing. */
-  readonly #notInStore = new Set<string>();
+  readonly #store: StoreFiller;
   #sealedMs = -Infinity;
 
   constructor(options: FillerOptions) {
     this.#options = options;
     this.#windows = this.#unlisted = longWindowsIn(options.groups);
+    this.#store = new StoreFiller(options, this.#windows);
   }
 
   /** Does what has become due. It must not be called again before it has finished. */
@@ -58,32 +45,25 @@ export class WindowFiller {
     if (this.#windows.length === 0 && !parts.index.isLoaded) return;
     const sealedMs = sealedUntil(now());
     const begun = this.#unlisted.filter((window) => beginnings.of(window) !== undefined);
-    if (begun.length === 0 && sealedMs === this.#sealedMs) return;
+    if (begun.length === 0 && sealedMs === this.#sealedMs) return this.#store.fillNewTenants();
     await parts.index.refresh(signal);
     await this.#append([...this.#endings(sealedMs), ...begun.flatMap((window) => this.#listing(window))]);
     this.#unlisted = this.#unlisted.filter((window) => !begun.includes(window));
     if (sealedMs === this.#sealedMs) return;
-    const added = this.#windows.filter((window) => beginnings.of(window) !== -Infinity);
-    const lacking = (tenant?: string): readonly Window[] => {
-      const wholeness = this.#wholeness({}, tenant);
-      return added.filter((window) => isRange(gapsIn(rangeOf(window, sealedMs), wholeness.coveredOf(window))));
-    };
-    const fromStore = await storeFill?.();
+    const hasStore = (await storeFill?.()) !== undefined;
+    // The log has nothing from before a first start.
+    const added = this.#windows.filter((window) => !beginnings.isOfFirstStart(window));
     for (const stage of ['source', 'history']) {
-      await this.#fromLog(
-        stage,
-        lacking().filter((window) => window.stage === stage),
-        sealedMs,
-        fromStore !== undefined,
-      );
+      const own = added.filter((window) => window.stage === stage);
+      await this.#fromLog(stage, this.#wholeness({}).lackingAmong(own, sealedMs), sealedMs, hasStore);
     }
     this.#sealedMs = sealedMs;
-    if (fromStore !== undefined && lacking().length > 0) await this.#fromStore(fromStore, lacking);
+    await this.#store.fill();
   }
 
-  #wholeness(logStarts: LogStarts, tenant?: string): Wholeness {
+  #wholeness(logStarts: LogStarts): Wholeness {
     const { beginnings, parts, now } = this.#options;
-    return new Wholeness({ beginnings, index: parts.index, logStarts, tenant, timeMs: now() });
+    return new Wholeness({ beginnings, index: parts.index, logStarts, timeMs: now() });
   }
 
   #listing(window: Window): readonly OutgoingRecord[] {
@@ -91,7 +71,7 @@ export class WindowFiller {
     if (parts.index.coverageOf(window).some((coverage) => isListing(coverage, window))) return [];
     const wholeness = this.#wholeness({});
     const recordedMs = wholeness.recordedSince(window, window, () => Infinity);
-    const fromMs = Math.max(recordedMs, sealedFrom(wholeness.begunMs(window)));
+    const fromMs = Math.max(recordedMs, wholeness.writtenSince(window));
     return [parts.index.coverageAddition(coverageOf(window, { fromMs, toMs: null, atMs: now() }))];
   }
 
@@ -181,23 +161,6 @@ export class WindowFiller {
     for (const store of stores) await store.summarise(range.toMs, keepMs);
   }
 
-  /** One tenant's failure leaves the others alone. It is tried again with the next span. */
-  async #fromStore(fromStore: StoreFill, lacking: (tenant: string) => readonly Window[]): Promise<void> {
-    const { parts, logger, now, signal } = this.#options;
-    const recent = { fromMs: now() - LOOKBACK_MS, toMs: now() };
-    for (const tenant of (await new PastSamples(this.#options, 'source').scan(recent)).tenants) {
-      const windows = lacking(tenant);
-      if (windows.length === 0 || this.#notInStore.has(tenant)) continue;
-      try {
-        if (!(await fromStore(tenant, windows, signal))) this.#notInStore.add(tenant);
-        await parts.index.refresh(signal);
-      } catch (error) {
-        signal.throwIfAborted();
-        logger.warn({ tenant, error }, 'cannot fill new long windows from the store, trying again within half an hour');
-      }
-    }
-  }
-
   async #append(records: readonly OutgoingRecord[]): Promise<void> {
     const { log, parts, signal } = this.#options;
     signal.throwIfAborted();
@@ -205,11 +168,6 @@ export class WindowFiller {
     await log.append(records);
     await parts.index.refresh(signal);
   }
-}
-
-/** Windows are counted back from the sealed time, which allows for evaluations that lag behind the clock. */
-function rangeOf({ reachMs }: Window, sealedMs: number): TimeRange {
-  return { fromMs: sealedMs - reachMs, toMs: sealedMs };
 }
 
 function isRange({ fromMs, toMs }: TimeRange): boolean {

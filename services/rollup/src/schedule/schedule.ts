@@ -117,7 +117,7 @@ export class Schedule {
     }
   }
 
-  /** Returns the newly due evaluations, ordered by time and then by group. */
+  /** Returns the newly due evaluations, ordered by the time at which they were due and then by group. */
   advance(watermarkMs: number, clocks?: Clocks): readonly TickStep[] {
     const steps = new Map<PlannedGroup, readonly TickStep[]>();
     for (const { group, linked, markMs, from, untilMs, skipped } of this.#plan(this.#allLinked, watermarkMs, clocks)) {
@@ -133,7 +133,7 @@ export class Schedule {
       this.#watermarkMs = Math.max(this.#watermarkMs ?? -Infinity, markMs);
     }
     if (watermarkMs !== -Infinity) this.#watermarkMs = Math.max(this.#watermarkMs ?? -Infinity, watermarkMs);
-    return this.#groups.flatMap((group) => steps.get(group) ?? []).sort((a, b) => a.timeMs - b.timeMs);
+    return this.#groups.flatMap((group) => steps.get(group) ?? []).sort((a, b) => dueMsOf(a) - dueMsOf(b));
   }
 
   /** Returns the evaluations of each group that clusters have skipped since the last call, because they are gone. */
@@ -337,6 +337,10 @@ function startOf(group: PlannedGroup, from: SourceProgress): Position | undefine
 
 function addedAtMs({ addedMs }: SourceProgress, id: string): number {
   return addedMs?.get(groupNameOf(id)) ?? 0;
+}
+
+function dueMsOf({ group, timeMs }: Evaluation): number {
+  return timeMs + group.group.queryOffsetMs;
 }
 
 function lastDue(planned: PlannedGroup, watermarkMs: number): number {

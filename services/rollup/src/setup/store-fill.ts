@@ -4,7 +4,7 @@ import type { Logger } from '@tandem/runtime/telemetry';
 
 import { Backfill, type BackfillOptions } from '../backfill/backfill.ts';
 import { selectionsOf } from '../backfill/selections.ts';
-import type { StoreFill } from '../past/window-filler.ts';
+import type { StoreFill } from '../past/store-filler.ts';
 import type { RollupOptions } from '../rollup.ts';
 import { type StoreSource, tenantHeaderOf } from './store-source.ts';
 

@@ -1,7 +1,7 @@
 // Rebuilds a source from the log when it gets its partition.
 import { lastRecordBefore } from '@tandem/log';
 import { watermarkOf } from '@tandem/records';
-import { groupNameOf, hasLanePerCluster, isFor, type PlannedGroup } from '@tandem/rules/groups';
+import { groupNameOf, hasLanePerCluster, isFor, type PlannedGroup, usesHistory } from '@tandem/rules/groups';
 import { notAfter, type Position, timeOf } from '@tandem/rules/lanes';
 
 import { type AddedGroups, findAddedGroups } from '../checkpoint/added-groups.ts';
@@ -58,7 +58,10 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
     last && Math.min(last.timestampMs, nowMs) - settings.watermarkDelayMs - settings.usedIdleAfterMs;
   const checkpoints = await readCheckpoints(log, { topic: settings.topics.rollups, signal });
   const added = await findAddedGroups({ log, settings, signal }, checkpoints, groups, options.loadedAtMs);
-  const replaced = progressOfReplaced(groups, recorded, added.continued);
+  const replaced = new Map([
+    ...progressOfOnceSlower(groups, recorded),
+    ...progressOfReplaced(groups, recorded, added.continued),
+  ]);
   const addedMs = new Map(Array.from(added.addedMs, ([name, timeMs]) => [name, Math.min(timeMs, untilMs)]));
   const progress = { watermarkMs, recorded, replaced, beginsAfterMs, addedMs };
   const evaluator = new SourceEvaluator(groups, progress, options.waiting, { memory: options.memory, signal });
@@ -86,6 +89,24 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
 
 export function timesOf(positions: ReadonlyMap<string, Position>): number[] {
   return Array.from(positions.values(), ({ atMs }) => atMs);
+}
+
+/**
+ * Earlier releases gave all groups with a history the longest query offset. The watermark therefore does not tell how
+ * far those with a shorter one have come.
+ */
+function progressOfOnceSlower(
+  groups: readonly PlannedGroup[],
+  recorded: ReadonlyMap<string, Position>,
+): ReadonlyMap<string, Position> {
+  const withHistory = groups.filter(usesHistory);
+  const longestMs = Math.max(...withHistory.map(({ group }) => group.queryOffsetMs));
+  return new Map(
+    withHistory.flatMap(({ id, group }) => {
+      const position = recorded.get(id);
+      return position === undefined || group.queryOffsetMs === longestMs ? [] : [[id, position] as const];
+    }),
+  );
 }
 
 /**

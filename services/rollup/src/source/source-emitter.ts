@@ -91,7 +91,8 @@ export class SourceEmitter {
       await lead.waitFor(due);
     }
     await longWindows.prepare(windows, due);
-    const isPrompt = timeMs >= startedAtMs && senders.isPrompt(due.senders, group, timeMs, nowMs);
+    const dueMs = timeMs + group.group.queryOffsetMs;
+    const isPrompt = dueMs >= startedAtMs && senders.isPrompt(due.senders, group, dueMs, nowMs);
     const step = {
       ...destination,
       position,

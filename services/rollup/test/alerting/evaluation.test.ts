@@ -107,7 +107,7 @@ describe('after an edit', () => {
 });
 
 describe('the replicas’ own ALERTS', () => {
-  test('are read, except those of a rule that Tandem evaluates', () => {
+  test('are read, and count once if one of Tandem’s has the same labels', () => {
     const theirs = (alertname: string): Reading[0] => ({
       __name__: 'ALERTS',
       alertname,
@@ -121,6 +121,7 @@ describe('the replicas’ own ALERTS', () => {
     const ticks = run({ rules }, [
       [x('a'), [1, 0]],
       [theirs('A'), [1, 1]],
+      [{ __name__: 'ALERTS', alertname: 'A', alertstate: 'firing', host: 'a' }, [1, 1]],
       [theirs('B'), [1, 1]],
     ]);
     const counts = ticks.map(({ elements }) =>
@@ -130,10 +131,13 @@ describe('the replicas’ own ALERTS', () => {
     );
     expect(counts).toEqual([
       [
-        ['A', 1],
+        ['A', 2],
         ['B', 1],
       ],
-      [['B', 1]],
+      [
+        ['A', 2],
+        ['B', 1],
+      ],
     ]);
   });
 });

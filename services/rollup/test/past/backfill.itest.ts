@@ -6,10 +6,18 @@ import { MINUTE, START_MS } from '../pipeline.ts';
 import { alertsOf, Scraped } from './new-rules.ts';
 
 const store = new ScriptedServer();
+const SENT = { __name__: 'disk_ratio', cluster: 'a' };
 const log = new Scraped();
+const first = new Scraped({
+  name: 'days',
+  rules: [
+    { record: 'disk_ratio', expr: 'up', labels: { of: 'rule' } },
+    { record: 'samples', expr: 'sum by (of) (count_over_time(disk_ratio[3h]))' },
+  ],
+});
 
 beforeAll(() => store.start());
-afterAll(() => Promise.all([store.stop(), log.endAll()]));
+afterAll(() => Promise.all([store.stop(), log.endAll(), first.endAll()]));
 
 /** The store has a sample of `backup_running` in these minutes. */
 function answerWith(minutes: readonly number[]): void {
@@ -39,4 +47,25 @@ test('a backfill ends the wait of a new alert, unless the store has nothing or i
   await log.untilIncomplete();
   await log.runUntil(134);
   expect(log.fired).toEqual({ Ran: 134 });
+});
+
+test('a first start gets the past of a sent series whose name is recorded too, up to its own first sample', async () => {
+  const values = Array.from({ length: 400 }, (_, at) => [(START_MS + (at - 200) * MINUTE) / 1000 - 1, '0.95']);
+  store.answer = ({ body }) => {
+    const asked = new URLSearchParams(body.toString()).get('query') ?? '';
+    const result = asked.startsWith('{__name__="disk_ratio"}') ? [{ metric: SENT, values }] : [];
+    return { status: 200, body: JSON.stringify({ status: 'success', data: { resultType: 'matrix', result } }) };
+  };
+  const filledMs: number[] = [];
+  first.storeFill = async () => {
+    filledMs.push((await runBackfill(first, store.url)).toMs);
+    return true;
+  };
+  await first.startInstance();
+  for (const minute of [2, 3, 4]) await first.runUntil(minute);
+  await until(() => filledMs.length > 0, { what: 'the first fill' });
+  await first.runUntil(70);
+  await until(() => filledMs.some((toMs) => toMs > START_MS), { what: 'the fill up to the start' });
+  await first.runUntil(72);
+  expect(first.recorded().get('72 __name__ samples ')).toEqual([180]);
 });

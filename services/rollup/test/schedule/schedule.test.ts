@@ -34,9 +34,9 @@ describe('the schedule', () => {
     expect([due(schedule, 5.5 * MINUTE), due(schedule, 7 * MINUTE)]).toEqual([[], ['fast 6', 'fast 7']]);
   });
 
-  test('resumes from the newest watermark in time order, honouring intervals and query offsets', () => {
+  test('resumes from the newest watermark in the order of the due times, honouring intervals and query offsets', () => {
     const schedule = new Schedule([slow, fast], { watermarkMs: 3 * MINUTE, recorded: new Map() });
-    expect(due(schedule, 5 * MINUTE)).toEqual(['slow 4', 'fast 4', 'fast 5']);
+    expect(due(schedule, 5 * MINUTE)).toEqual(['fast 4', 'slow 4', 'fast 5']);
   });
 
   test('resumes an empty source from the recorded progress, so that nothing is skipped', () => {

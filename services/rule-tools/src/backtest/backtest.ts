@@ -172,10 +172,12 @@ export class Backtest {
       this.#runner.begin({ fromMs: () => fromMs, stepsFromMs: fromMs, external: this.#options.external });
     }
     this.#evaluatedMs ??= -Infinity;
-    for (const tick of this.#runner.advance(Math.min(toMs, this.#options.toMs))) {
+    const { toMs: lastMs } = this.#options;
+    // At the end there are no more samples that a group with a query offset could wait for.
+    for (const tick of this.#runner.advance(toMs < lastMs ? toMs : Infinity, lastMs)) {
       if (tick.timeMs >= this.#options.fromMs) this.#note(tick);
-      this.#evaluatedMs = tick.timeMs;
-      yield tick.timeMs;
+      this.#evaluatedMs = Math.max(this.#evaluatedMs, tick.timeMs);
+      yield this.#evaluatedMs;
     }
   }
 
@@ -203,8 +205,8 @@ export class Backtest {
     const leaves = planned === undefined ? [] : partsOf(planned).flatMap((part) => part.leaves ?? []);
     const recorded = new Set(planned?.historyLeaves?.map(({ program }) => program.metric));
     const unmatched = leaves.filter(
-      ({ id, program, listsClusters }) =>
-        listsClusters !== true && !this.#matched.has(id) && !recorded.has(program.metric),
+      ({ id, program, listsClusters, isSent }) =>
+        listsClusters !== true && isSent !== true && !this.#matched.has(id) && !recorded.has(program.metric),
     );
     const { rulesMs, samplesMs } = this.#reachOf(rule);
     return [

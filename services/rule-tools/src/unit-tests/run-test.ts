@@ -1,7 +1,7 @@
 import { formatPrometheusDuration } from '@tandem/go/time';
-import { labelsOf, labelValue } from '@tandem/promql';
+import { labelsOf } from '@tandem/promql';
 import { NotationError, readSeries, readValues } from '@tandem/promql/notation';
-import { METRIC_NAME, parseExpression } from '@tandem/promql/syntax';
+import { parseExpression } from '@tandem/promql/syntax';
 import { RuleRunner, type Tick } from '@tandem/rollup/offline';
 import { type Alert, stateOf } from '@tandem/rules/alerts';
 import { type PlannedGroup, ruleNameOf } from '@tandem/rules/groups';
@@ -57,8 +57,8 @@ class TestRun {
       (last, each) => Math.max(last, this.#evaluationBefore(each)),
       this.#test.start_timestamp,
     );
-    const metrics = this.#loadInput(lastMs);
-    if (this.#failures.length === 0) this.#evaluate(metrics, lastMs);
+    this.#loadInput(lastMs);
+    if (this.#failures.length === 0) this.#evaluate(lastMs);
     if (this.#failures.length > 0) return this.#failures;
     for (const test of alertTests) this.#checkAlerts(test);
     for (const test of expressionTests) this.#reading(test, () => this.#checkExpression(test));
@@ -69,10 +69,9 @@ class TestRun {
     return this.#test.start_timestamp + afterMs - (afterMs % this.#intervalMs);
   }
 
-  /** Returns the names of the metrics. As in promtool, there are no samples after the last evaluation. */
-  #loadInput(lastMs: number): ReadonlySet<string> {
+  /** As in promtool, there are no samples after the last evaluation. */
+  #loadInput(lastMs: number): void {
     const { input_series: all, interval, start_timestamp: startMs } = this.#test;
-    const metrics = new Set<string>();
     for (const input of all) {
       this.#reading(input, () => {
         const labels = readSeries(input.series);
@@ -82,28 +81,25 @@ class TestRun {
           labels,
           samples.filter(({ timeMs }) => timeMs <= lastMs),
         );
-        metrics.add(labelValue(labels, METRIC_NAME));
       });
     }
-    return metrics;
   }
 
-  #evaluate(alsoStreamed: ReadonlySet<string>, lastMs: number): void {
+  #evaluate(lastMs: number): void {
     const { start_timestamp: startMs, external_labels: labels, external_url: externalUrl } = this.#test;
     const intervalMs = this.#intervalMs;
     const rankOf = ({ name }: RuleGroup): number => Math.max(0, this.#file.group_eval_order.indexOf(name));
-    // A query offset moves the evaluations into the past, because the samples of a test are never late.
+    // All groups are due at the same times, so a query offset moves a group's evaluations into the past.
     const groups = this.#groups
       .toSorted((a, b) => rankOf(a) - rankOf(b))
-      .map((group) => ({ ...group, intervalMs, evaluationOffsetMs: startMs - group.queryOffsetMs, queryOffsetMs: 0 }));
-    // A test may supply the series of a recording rule itself, in place of what that rule reads.
-    const plan = planGroups(groups, { maxWindowMs: Infinity, defaultStepMs: intervalMs, alsoStreamed });
+      .map((group) => ({ ...group, intervalMs, evaluationOffsetMs: startMs - group.queryOffsetMs }));
+    const plan = planGroups(groups, { maxWindowMs: Infinity, defaultStepMs: intervalMs });
     this.#refused = plan.refused;
     const runner = new RuleRunner(plan.groups);
     this.#store.loadInto(runner.input);
     const fromMs = ({ group }: PlannedGroup): number => group.evaluationOffsetMs;
     runner.begin({ fromMs, external: { externalLabels: labelsOf(labels), externalUrl } });
-    for (const tick of runner.advance(lastMs)) {
+    for (const tick of runner.advance(Infinity, lastMs)) {
       const timeMs = tick.timeMs + startMs - fromMs(tick.group);
       if (timeMs <= lastMs) this.#record(tick, timeMs);
       if (this.#failures.length > 0) return;

@@ -159,7 +159,9 @@ export class GroupVersions {
       nameOf: this.#nameOf,
       onLate: (partition) => observer.beganEarly(planned, partition),
     });
-    if (earlier !== undefined) group.inherit(earlier, first);
+    if (earlier === undefined) return;
+    group.inherit(earlier.output, first);
+    group.passOverAlerts(earlier.alerted);
   }
 
   /** Before a version's first tick, reads the series of the version that a restart has stopped in its favour. */

@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { hasLanePerCluster, lastEvaluation, lastTick, type PlannedGroup } from '@tandem/rules/groups';
+import { groupNameOf, hasLanePerCluster, lastEvaluation, lastTick, type PlannedGroup } from '@tandem/rules/groups';
 import { type Lane, type Position, timeOf } from '@tandem/rules/lanes';
 
+import { newestOf } from '../../alerting/read-alerts.ts';
+import type { Checkpoint } from '../../checkpoint/checkpoint.ts';
 import { readCheckpoints } from '../../checkpoint/read.ts';
 import type { LogAccess } from '../../settings.ts';
 import type { ActiveRules } from '../../versions/active-rules.ts';
@@ -22,17 +24,25 @@ interface HandoverOptions extends LogAccess {
   readonly onLate: (partition: number) => void;
 }
 
+/** What the earlier versions of a group have done. */
+export interface Handover {
+  /** What they have recorded from the previous evaluation on. */
+  readonly output: RecordedOutput;
+  /** How far their primary has evaluated the alerts. The other partitions learn of a lane's progress later. */
+  readonly alerted: readonly Position[];
+}
+
 /**
  * Prepares a primary for the first tick of a group's version (see "Moving a primary" in SPEC.md). It waits until the other
  * partitions have recorded the earlier ticks of the groups with this primary. The caller must have committed its own.
  *
- * @returns what earlier versions have recorded from the previous evaluation on, if there are any
+ * @returns nothing if there are no earlier versions
  */
 export async function takeOver(
   planned: PlannedGroup,
   { timeMs, position: first }: { readonly timeMs: number; readonly position: Position },
   options: HandoverOptions,
-): Promise<RecordedOutput | undefined> {
+): Promise<Handover | undefined> {
   const { log, settings, nameOf, signal, onLate } = options;
   const { configured: groups, groups: versions } = options.rules;
   const topic = settings.topics.rollups;
@@ -48,11 +58,14 @@ export async function takeOver(
   // An old version has ticks of its own, which are known unless a restart has replaced it.
   const lacksTick = (group: PlannedGroup, [id, { atMs, behind }]: readonly [string, Position]): boolean => {
     const old = versions.find((version) => version.id === id) ?? group;
+    // Groups run in the order in which they are due.
+    const laterMs = planned.group.queryOffsetMs - group.group.queryOffsetMs;
+    const beforeMs = timeMs - 1 + laterMs;
     // A tenant's recording lane is not continued, so the history must have all that the old version records of it.
     const lacksResults = ([lane, lastMs]: readonly [Lane, number]): boolean =>
-      lastMs < lastTick(old, Math.min(timeMs - 1, timeOf(first, lane)));
+      lastMs < lastTick(old, Math.min(beforeMs, timeOf(first, lane) + laterMs));
     const isReloaded = old !== group && !hasLanePerCluster(group);
-    return atMs < lastTick(old, timeMs - 1) || (isReloaded && [...behind].some(lacksResults));
+    return atMs < lastTick(old, beforeMs) || (isReloaded && [...behind].some(lacksResults));
   };
   // The progress can still list a version that a renamed one has replaced. That will have no further tick.
   const isBehindIn = (progress: ReadonlyMap<string, Position>, group: PlannedGroup): boolean => {
@@ -60,17 +73,15 @@ export async function takeOver(
     return !progress.has(group.id) && earlier.length > 0 && earlier.every((entry) => lacksTick(group, entry));
   };
   // The primary's own partition gets no further while it waits.
-  const isBehind = (progress: ReadonlyMap<string, Position>, partition: number): boolean =>
-    partition !== options.partition && neighbours.some((group) => isBehindIn(progress, group));
-  const readPositions = async (): Promise<readonly ReadonlyMap<string, Position>[]> =>
-    (await readCheckpoints(log, { topic, signal })).map(({ positions }) => positions);
-  let all = await readPositions();
+  const isBehind = ({ positions }: Checkpoint, partition: number): boolean =>
+    partition !== options.partition && neighbours.some((group) => isBehindIn(positions, group));
+  let all = await readCheckpoints(log, { topic, signal });
   for (let polls = 0; polls < MAX_POLLS && all.some(isBehind); polls++) {
     await sleep(POLL_MS, undefined, { signal });
-    all = await readPositions();
+    all = await readCheckpoints(log, { topic, signal });
   }
   if (all.some(isBehind)) onLate(all.findIndex(isBehind));
-  const earlierMs = all.flatMap((progress) => otherVersions(planned, progress));
+  const earlierMs = all.flatMap(({ positions }) => otherVersions(planned, positions));
   if (earlierMs.length === 0) return undefined;
   const fromMs = lastEvaluation(planned.group, Math.min(timeMs - 1, ...earlierMs));
   const isEarlier = (id: string): boolean => id !== planned.id && nameOf(id) === nameOf(planned.id);
@@ -78,5 +89,11 @@ export async function takeOver(
   for (const partition of all.keys()) {
     await output.read(partition, fromMs, (id, atMs) => atMs >= fromMs && isEarlier(id));
   }
-  return output;
+  const alerted = all.flatMap(({ positions }, partition) =>
+    [...positions].flatMap(([id, position]) => {
+      const newest = newestOf(all, groupNameOf(id));
+      return isEarlier(id) && newest.timeMs > -Infinity && newest.partition === partition ? [position] : [];
+    }),
+  );
+  return { output, alerted };
 }

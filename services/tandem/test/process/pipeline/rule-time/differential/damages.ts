@@ -17,6 +17,8 @@ const FAILOVER_SEED = 3;
 const LAG_SEED = 7303;
 /** In this run `east` dies at 192 s, just as one of its alerts fires. */
 const SILENCE_SEED = 7486;
+/** In this run `east` is renamed, and the rules of `east-2` begin at 165 s instead of 150 s. */
+const NEW_CLUSTER_SEED = 102_048;
 
 function inPages(change: (page: Post) => readonly Post[]): Damage['apply'] {
   return (run) => ({ ...run, pages: run.pages.flatMap(change) });
@@ -103,6 +105,12 @@ export const DAMAGES: readonly Damage[] = [
     seed: FAILOVER_SEED,
     apply: inSeries('own_sum prod', (point) => (point[0] === 450 ? [] : [point])),
     violation: /^own_sum prod at 450 s is lacking/u,
+  },
+  {
+    what: "a new cluster's rules that begin two evaluations late",
+    seed: NEW_CLUSTER_SEED,
+    apply: inSeries('own_sum east-2', (point) => (point[0] === 165 ? [] : [point])),
+    violation: /^own_sum east-2 at 165 s is lacking/u,
   },
   {
     what: 'a rule that stops while a cluster lags',

@@ -5,17 +5,21 @@ import { requires } from '@tandem/testing/suites';
 import { DAMAGES } from './damages.ts';
 import { judge } from './judge.ts';
 import { type DifferentialRun, play } from './play.ts';
+import { FIRST_SET_SEED } from './rule-sets.ts';
 import { FIRST_SITE_SEED, SITE_EVENTS } from './site.ts';
 
 /** In these, Tandem restarts or reloads while clusters lag or are silent, or a name ends. */
 const HARD_SEEDS = [
   1, 2, 7303, 7305, 7370, 7419, 7486, 7495, 100_120, 100_213, 100_224, 100_212, 100_235, 100_244, 100_261, 100_348,
   100_303, 101_000, 101_022, 101_036, 101_039, 101_080, 101_089, 101_110, 101_172, 101_245, 102_009, 102_069, 103_027,
-  103_040, 104_017, 104_045,
+  103_040, 104_017, 104_045, 102_048, 73_518_213,
 ];
+/** In these rule sets, a restart renames a group that reads `ALERTS`, or precedes the first page of a slow one. */
+const HARD_SET_SEEDS = [130, 148].map((seed) => FIRST_SET_SEED + seed);
 /** Seeds in a row take turns with the site's events, so each event has at least one. */
 const SITE_SEEDS = Array.from({ length: testRuns(SITE_EVENTS.length) }, (_, run) => FIRST_SITE_SEED + testSeed() + run);
-const SEEDS = [...HARD_SEEDS, ...SITE_SEEDS];
+const SET_SEEDS = Array.from({ length: testRuns(5) }, (_, run) => FIRST_SET_SEED + testSeed() + run);
+const SEEDS = [...HARD_SEEDS, ...SITE_SEEDS, ...HARD_SET_SEEDS, ...SET_SEEDS];
 
 // The ranges of Prometheus 2 include their start, which gives other sums.
 const describeWithPromtool = await requires(promtool3);
@@ -36,6 +40,9 @@ async function expectViolations(seed: number, known: readonly string[]): Promise
   const story = [
     ...run.clusters.map(({ name, trouble, from, length }) => `${name} ${trouble} at ${from} s (${length} s)`),
     ...(run.site === undefined ? [] : [`site ${run.site.event}`]),
+    ...run.rules.groups.flatMap(({ name, interval, query_offset: offset }) =>
+      offset === undefined ? [] : [`${name} every ${interval}, ${offset} late`],
+    ),
     ...run.edits.map(({ at, what, by }) => `a ${by} at ${at} s ${what}`),
   ].join('; ');
   // The story is on both sides, so that a failure shows it.

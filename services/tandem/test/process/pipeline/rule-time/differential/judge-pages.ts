@@ -3,7 +3,7 @@ import type { Post } from '../pager.ts';
 import { batched } from '../pairs.ts';
 import type { Difference } from './difference.ts';
 import type { DifferentialRun } from './play.ts';
-import { INTERVAL, LOOKBACK, TICKS } from './rules.ts';
+import { INTERVAL, LOOKBACK, ticksOf, timingOf } from './rules.ts';
 import { backAt, type Cluster, END, hasStopped, linkOf, STEP } from './world.ts';
 
 /** The documented delay of a page, and one step of the clock. */
@@ -36,13 +36,15 @@ export function* judgePages(run: DifferentialRun): Iterable<Difference> {
 }
 
 /** Returns when each alert fires and resolves in Prometheus. */
-export function changesIn({ expected }: DifferentialRun): ReadonlyMap<string, readonly Change[]> {
+export function changesIn({ expected, rules }: DifferentialRun): ReadonlyMap<string, readonly Change[]> {
   const changes = new Map<string, readonly Change[]>();
   for (const [name, points] of expected) {
     if (!FIRING.test(name)) continue;
-    const times = TICKS.filter((at) => points.has(at) !== points.has(at - INTERVAL));
-    const own = times.map((at) => ({ at, isFiring: points.has(at) }));
-    changes.set(name.replace(FIRING, '$1'), own);
+    const alert = name.replace(FIRING, '$1');
+    const timing = timingOf(alert, rules);
+    const times = ticksOf(timing).filter((at) => points.has(at) !== points.has(at - timing.interval));
+    const own = times.map((at) => ({ at: at + timing.queryOffset, isFiring: points.has(at) }));
+    changes.set(alert, own);
   }
   return changes;
 }

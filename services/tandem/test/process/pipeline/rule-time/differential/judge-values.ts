@@ -2,22 +2,24 @@
 import type { Points } from '../stage.ts';
 import type { Difference } from './difference.ts';
 import type { DifferentialRun } from './play.ts';
-import { INTERVAL, LOOKBACK, TICKS } from './rules.ts';
+import { INTERVAL, LOOKBACK, ticksOf, timingOf } from './rules.ts';
 import { type Cluster, END, hasStopped } from './world.ts';
 
 /** Recording rules may still wait for the samples of later times when the run ends. */
 const LAST = END - 210;
 
-export function* judgeValues({ recorded, expected, expectedInTime, clusters }: DifferentialRun): Iterable<Difference> {
+export function* judgeValues(run: DifferentialRun): Iterable<Difference> {
+  const { recorded, expected, expectedInTime, clusters, rules } = run;
   const names = new Set([...recorded.keys(), ...expected.keys()].filter((name) => /^(?:fleet|own)_/u.test(name)));
   for (const name of [...names].sort()) {
     const points = recorded.get(name) ?? new Map<number, number>();
     const cluster = clusters.find((each) => name.startsWith('own_') && name.endsWith(` ${each.name}`));
+    const timing = timingOf(name, rules);
     const newestAt = Math.max(...points.keys());
     for (const [at, value] of points) {
-      if (at % INTERVAL !== 0 && !Number.isNaN(value)) yield { what: `${name} has a second value at ${at} s` };
+      if (at % timing.interval !== 0 && !Number.isNaN(value)) yield { what: `${name} has a second value at ${at} s` };
     }
-    for (const at of TICKS) {
+    for (const at of ticksOf(timing)) {
       const found = queryAt(points, at);
       const wanted = expected.get(name)?.get(at);
       const isFresh = found === undefined || points.has(at);
@@ -29,7 +31,7 @@ export function* judgeValues({ recorded, expected, expectedInTime, clusters }: D
         yield { what, excuse: 'a value lacks samples that came minutes late' };
       else if (isFresh && isRetiredAt(at, cluster) && (found ?? 0) < (wanted ?? 0))
         yield { what, excuse: "a retired cluster's own results end with its samples" };
-      else yield { what, excuse: at > newestAt ? whyStillToCome(at, cluster) : undefined };
+      else yield { what, excuse: at > newestAt ? whyStillToCome(at + timing.queryOffset, cluster) : undefined };
     }
   }
 }

@@ -11,7 +11,11 @@ export interface DifferentialVerdict {
 }
 
 export function judge(run: DifferentialRun): DifferentialVerdict {
-  const differences = [...judgePages(run), ...judgeSilence(run), ...judgeValues(run)];
+  const lateStarts = run.lateStarts.map(({ cluster, at }) => ({
+    what: `${cluster} lacks its first evaluation, at ${at} s`,
+    excuse: "a new cluster's rules begin one evaluation late",
+  }));
+  const differences = [...judgePages(run), ...judgeSilence(run), ...judgeValues(run), ...lateStarts];
   return {
     violations: differences.filter(({ excuse }) => excuse === undefined).map(({ what }) => what),
     excused: differences.flatMap(({ excuse }) => excuse ?? []),

@@ -2,7 +2,8 @@
 import { runPromtoolOn } from '@tandem/testing';
 
 import type { Points } from '../stage.ts';
-import { FIRST_FILE, INTERVAL } from './rules.ts';
+import { withOwnIntervals } from './own-intervals.ts';
+import { INTERVAL, type RuleFile } from './rules.ts';
 import { END } from './world.ts';
 
 const RESULTS = '{__name__=~"fleet_.*|own_.*"} or ALERTS{alertstate="firing"}';
@@ -12,7 +13,10 @@ const RESULTS = '{__name__=~"fleet_.*|own_.*"} or ALERTS{alertstate="firing"}';
  *
  * @param raw the series by their metric, cluster and instance
  */
-export async function askPrometheus(raw: ReadonlyMap<string, Points>): Promise<ReadonlyMap<string, Points>> {
+export async function askPrometheus(
+  raw: ReadonlyMap<string, Points>,
+  { groups }: RuleFile,
+): Promise<ReadonlyMap<string, Points>> {
   const input_series = Array.from(raw, ([name, points]) => {
     const [metric, cluster, instance] = name.split(' ');
     const values = Array.from({ length: END + 1 }, (_, at) => String(points.get(at) ?? '_').replace('NaN', 'stale'));
@@ -26,10 +30,10 @@ export async function askPrometheus(raw: ReadonlyMap<string, Points>): Promise<R
   const test = {
     rule_files: ['rules.yml'],
     evaluation_interval: `${INTERVAL}s`,
-    group_eval_order: FIRST_FILE.groups.map(({ name }) => name),
+    group_eval_order: groups.map(({ name }) => name),
     tests: [{ interval: '1s', input_series, promql_expr_test }],
   };
-  const files = { 'rules.yml': JSON.stringify({ groups: FIRST_FILE.groups }), 'test.yml': JSON.stringify(test) };
+  const files = { 'rules.yml': JSON.stringify({ groups: withOwnIntervals(groups) }), 'test.yml': JSON.stringify(test) };
   const { output } = await runPromtoolOn(files, 'test', 'rules', 'test.yml');
   const results = resultsIn(output);
   if (results.size === 0) throw new Error(`promtool has found no results:\n${output}`);

@@ -6,10 +6,13 @@ import { Random, tempDir } from '@tandem/testing';
 
 import { Agents, homeOf } from '../agents.ts';
 import { Pager, type Post } from '../pager.ts';
+import { targets } from '../pairs.ts';
 import { requestsOf } from '../senders.ts';
 import { type Points, Stage } from '../stage.ts';
+import { type LateStart, lateStartsIn, withLateStarts } from './late-starts.ts';
 import { askPrometheus } from './oracle.ts';
 import { pathOf } from './primaries.ts';
+import { FIRST_SET_SEED, ruleSetOf, SENT_AND_RECORDED } from './rule-sets.ts';
 import { type Edit, editsOf, FIRST_FILE, INTERVAL, type RuleFile } from './rules.ts';
 import { sendersOf, type Site, siteOf } from './site.ts';
 import { HASTY_CLOCK, withVirtualTimers } from './virtual-timers.ts';
@@ -35,6 +38,8 @@ export interface DifferentialRun {
   readonly clusters: readonly Cluster[];
   /** It is also one of the clusters. */
   readonly site: Site | undefined;
+  /** The rules before any edit. */
+  readonly rules: RuleFile;
   readonly edits: readonly Edit[];
   /** What Tandem has sent and recorded. */
   readonly pages: readonly Post[];
@@ -42,23 +47,30 @@ export interface DifferentialRun {
   /** Prometheus' results from all samples that dedup has passed on, and from only those for which recording rules have to wait. */
   readonly expected: SeriesByName;
   readonly expectedInTime: SeriesByName;
+  /** Prometheus has left these evaluations out too. */
+  readonly lateStarts: readonly LateStart[];
 }
 
 export async function play(seed: number): Promise<DifferentialRun> {
   const random = new Random(seed);
   const drawn = clustersOf(random);
-  const edits = editsOf(random);
+  const hasRuleSet = seed >= FIRST_SET_SEED;
+  const rules = hasRuleSet ? ruleSetOf(random) : FIRST_FILE;
+  const edits = editsOf(random, rules);
   const site = siteOf(seed, random);
   // Ingest sends guests to the home of their name, so the pair of that name has to be there too.
   const others = site === undefined ? drawn : drawn.map((each) => ({ ...each, partition: homeOf(each.name) }));
   const clusters = site === undefined ? others : [...others, site];
-  const requests = requestsOf(others.flatMap(queuesOf)).filter(({ at }) => at < Infinity);
+  const further = hasRuleSet ? targets(SENT_AND_RECORDED, 15, 4, 9) : [];
+  const requests = requestsOf(others.flatMap((cluster) => queuesOf(cluster, further))).filter(
+    ({ at }) => at < Infinity,
+  );
   const pager = new Pager();
   const { arrivals } = new Agents([
     ...others.flatMap(agentsOf),
     ...(site === undefined ? [] : sendersOf(site, others)),
   ]);
-  const { groups } = FIRST_FILE;
+  const { groups } = rules;
   const stage = new Stage({
     rules: {},
     groups,
@@ -69,7 +81,7 @@ export async function play(seed: number): Promise<DifferentialRun> {
     dedupClock: HASTY_CLOCK,
   });
   const folder = tempDir('differential');
-  const versions = [FIRST_FILE, ...edits.map(({ file }) => file)];
+  const versions = [rules, ...edits.map(({ file }) => file)];
   const write = (file: RuleFile): void => {
     const path = pathOf(file, versions, folder.path, seed);
     // The stage takes a path from its own temporary folder, which lies beside this one.
@@ -90,7 +102,7 @@ export async function play(seed: number): Promise<DifferentialRun> {
   };
   let recorded: SeriesByName = new Map();
   let raw: SeriesByName = new Map();
-  write(FIRST_FILE);
+  write(rules);
   const passAndRead = async (): Promise<void> => {
     await stage.passTo(END, STEP, act);
     recorded = await stage.read('rollups');
@@ -99,9 +111,12 @@ export async function play(seed: number): Promise<DifferentialRun> {
   await withVirtualTimers(() => stage.run(passAndRead));
   await folder.remove();
   const inTime = withoutLongBacklogs(raw, clusters);
-  const expected = await askPrometheus(raw);
-  const expectedInTime = isDeepStrictEqual(inTime, raw) ? expected : await askPrometheus(inTime);
-  return { clusters, site, edits, pages: pager.pages, recorded, expected, expectedInTime };
+  const onTime = await askPrometheus(raw, rules);
+  const lateStarts = lateStartsIn(onTime, recorded);
+  const asked = lateStarts.length === 0 ? rules : withLateStarts(rules, lateStarts);
+  const expected = asked === rules ? onTime : await askPrometheus(raw, asked);
+  const expectedInTime = isDeepStrictEqual(inTime, raw) ? expected : await askPrometheus(inTime, asked);
+  return { clusters, site, rules, edits, pages: pager.pages, recorded, expected, expectedInTime, lateStarts };
 }
 
 /** Leaves out what a cluster has scraped while it was cut off for longer than rules wait. */

@@ -6,17 +6,19 @@ import { END, STEP } from './world.ts';
 export const INTERVAL = 15;
 export const LOOKBACK = 300;
 
-interface Rule {
+export interface Rule {
   readonly record?: string;
   readonly alert?: string;
   readonly expr: string;
   readonly for?: string;
+  readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-interface Group {
+export interface Group {
   readonly name: string;
   readonly interval: string;
+  readonly query_offset?: string;
   readonly rules: readonly Rule[];
 }
 
@@ -85,9 +87,9 @@ export interface Edit {
   readonly file: RuleFile;
 }
 
-export function editsOf(random: Random): readonly Edit[] {
+export function editsOf(random: Random, first: RuleFile): readonly Edit[] {
   const times = Array.from({ length: random.between(0, 3) }, () => STEP * random.between(30, (END - 150) / STEP));
-  let file = FIRST_FILE;
+  let file = first;
   return [...new Set(times)]
     .toSorted((a, b) => a - b)
     .map((at) => {
@@ -98,5 +100,27 @@ export function editsOf(random: Random): readonly Edit[] {
     });
 }
 
+/** When a group runs, in seconds. */
+export interface Timing {
+  readonly interval: number;
+  readonly queryOffset: number;
+}
+
+export function timingOfGroup({ interval, query_offset: offset = '0s' }: Group): Timing {
+  return { interval: Number.parseInt(interval, 10), queryOffset: Number.parseInt(offset, 10) };
+}
+
+/** @param name of a series or an alert, which begins with that of its rule */
+export function timingOf(name: string, { groups }: RuleFile): Timing {
+  const [ruleName] = name.split(' ');
+  const group = groups.find(({ rules }) => rules.some(({ record, alert }) => (record ?? alert) === ruleName));
+  return group === undefined ? { interval: INTERVAL, queryOffset: 0 } : timingOfGroup(group);
+}
+
+/** Returns the times for which a group is evaluated in a run. */
+export function ticksOf({ interval, queryOffset }: Timing): readonly number[] {
+  return TICKS.filter((at) => at % interval === 0 && at + queryOffset <= END);
+}
+
 /** The times of all evaluations in a run. */
-export const TICKS = Array.from({ length: END / INTERVAL }, (_, tick) => (tick + 1) * INTERVAL);
+const TICKS = Array.from({ length: END / INTERVAL }, (_, tick) => (tick + 1) * INTERVAL);

@@ -3,7 +3,7 @@ import type { Random } from '@tandem/testing';
 
 import { type Agent, homeOf, scraped } from '../agents.ts';
 import { batched, targets } from '../pairs.ts';
-import type { Queue } from '../senders.ts';
+import type { Queue, Target } from '../senders.ts';
 
 export const END = 600;
 export const STEP = 3;
@@ -38,10 +38,13 @@ export function clustersOf(random: Random): readonly Cluster[] {
   }));
 }
 
-export function queuesOf(cluster: Cluster): readonly Queue[] {
+export function queuesOf(cluster: Cluster, furtherOfProd: readonly Target[]): readonly Queue[] {
   const { name, partition, trouble, from, offsets } = cluster;
   if (name === AGENT) return [];
-  const own = [...targets('x', 15, ...offsets), ...(name === 'prod' ? targets('wave', 15, 1) : [])];
+  const own = [
+    ...targets('x', 15, ...offsets),
+    ...(name === 'prod' ? [...targets('wave', 15, 1), ...furtherOfProd] : []),
+  ];
   const pair = ['a', 'b'].map((replica): Queue => {
     const stops = hasStopped(cluster) || (trouble === 'fails over' && replica === 'a');
     const until = stops ? from : END + 60;

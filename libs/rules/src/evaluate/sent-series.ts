@@ -1,0 +1,58 @@
+// Joins the series that senders send under a recorded name with the recorded ones (rollup's SPEC.md, "Sent and
+// recorded series").
+import { fingerprintOf } from '@tandem/prometheus/series';
+import { filterLabels, renameLabel, WITHOUT_METADATA } from '@tandem/promql';
+import { type GroupPartial, singleAggregator } from '@tandem/promql/aggregate';
+import type { SampleSource } from '@tandem/promql/window';
+
+import { CLUSTER, clusterLabelOf } from '../plan/per-cluster.ts';
+import type { Leaf } from '../plan/program.ts';
+import type { ClusterTimes } from './leaf-state.ts';
+import { type SourceStage, UNSELECTED } from './source-stage.ts';
+
+/** One look at a tenant's recorded series. */
+export interface HistoryView {
+  readonly tenant: string;
+  /** Unix ms. */
+  readonly timeMs: number;
+  /** A tenant has none before its first result. */
+  readonly stage: SourceStage | undefined;
+  readonly timeOf: ClusterTimes;
+  readonly store: SampleSource | undefined;
+}
+
+/**
+ * Evaluates a leaf over the history, and adds the sent series. No labels count twice.
+ *
+ * @param sent the partials of the leaf's `sent.leaf`
+ */
+export function evaluateWithSent(
+  leaf: Leaf,
+  sent: readonly GroupPartial[],
+  { tenant, timeMs, stage, timeOf, store }: HistoryView,
+): readonly GroupPartial[] {
+  if (sent.length === 0) return stage?.evaluate(timeMs, leaf, timeOf, store) ?? [];
+  const clusterLabel = leaf.perCluster && clusterLabelOf(leaf.perCluster, tenant);
+  const counting: GroupPartial[] = [];
+  const replaced = new Set<number>();
+  for (const each of sent) {
+    const { high, low } = fingerprintOf(clusterLabel ? renameLabel(each.labels, CLUSTER, clusterLabel) : each.labels);
+    const twin = stage?.find(high, low) ?? UNSELECTED;
+    if (twin !== UNSELECTED) {
+      if (leaf.sent?.isPreferred !== true && stage?.goesOn(twin, timeMs, leaf, store) === true) continue;
+      replaced.add(twin);
+    }
+    counting.push(...asPartialsOf(leaf, each));
+  }
+  return [...counting, ...(stage?.evaluate(timeMs, leaf, timeOf, store, replaced) ?? [])];
+}
+
+/** A sent series comes with all its labels. This drops those that the leaf would have. */
+function asPartialsOf({ program, aggregation }: Leaf, { labels, partial }: GroupPartial): readonly GroupPartial[] {
+  const computed = program.nameless ? filterLabels(labels, WITHOUT_METADATA) : labels;
+  if (aggregation === undefined) return [{ labels: computed, partial }];
+  const aggregator = singleAggregator(aggregation.operator);
+  aggregator.add(0, partial.histogram ?? partial.numbers[1] ?? NaN);
+  const group = filterLabels(computed, aggregation.by);
+  return aggregator.partialsOf(0).map((each) => ({ labels: group, partial: each }));
+}

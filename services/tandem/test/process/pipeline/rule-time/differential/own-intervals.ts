@@ -1,0 +1,39 @@
+// promtool runs every group at the same interval. These rules make it compute what groups with longer ones would.
+import { type Group, INTERVAL, type Rule, timingOfGroup } from './rules.ts';
+
+/**
+ * A slower rule gets results only at its own evaluations, which is what ranges read. A second rule holds those in
+ * between, for instant selectors and for the state of an alert.
+ */
+export function withOwnIntervals(groups: readonly Group[]): readonly Group[] {
+  const slower = groups.filter((group) => timingOfGroup(group).interval > INTERVAL);
+  const held = new Set(slower.flatMap(({ rules }) => rules.flatMap(({ record }) => record ?? [])));
+  const readingHeld = (rule: Rule): Rule => ({
+    ...rule,
+    // The results of `or` have each set of labels once, whatever their names.
+    expr: rule.expr.replaceAll(/\b\w+\b(?!\[)/gu, (name) => (held.has(name) ? `(${name} or held_${name})` : name)),
+  });
+  return groups.map((group) => {
+    const rules = group.rules.map(readingHeld);
+    const { interval } = timingOfGroup(group);
+    return { ...group, rules: slower.includes(group) ? rules.flatMap((rule) => atInterval(rule, interval)) : rules };
+  });
+}
+
+function atInterval(rule: Rule, seconds: number): readonly Rule[] {
+  const held = `held_${rule.record ?? rule.alert}`;
+  const fresh = `(${rule.expr}) and on () vector(time()) % ${seconds} == 0`;
+  const between = `${held} and on () vector(time()) % ${seconds} != 0`;
+  if (rule.record === undefined) {
+    return [
+      { record: held, expr: `(${fresh}) or (${between})` },
+      { ...rule, expr: held },
+    ];
+  }
+  // The rule itself reads the held series of the evaluation before, so that is renewed after it.
+  const own = Object.entries(rule.labels ?? {}).map(([name, value]) => `${name}="${value}"`);
+  return [
+    { ...rule, expr: fresh },
+    { record: held, expr: `${rule.record}{${own.join()}} or (${between})` },
+  ];
+}
