@@ -1,6 +1,4 @@
-import type { ConnectionOptions } from 'node:tls';
-
-import { type Logger, NO_LOGGER, throttleLogger } from '@tandem/runtime/telemetry';
+import { NO_LOGGER, throttleLogger } from '@tandem/runtime/telemetry';
 
 import { LogError, messageOf } from '../log-error.ts';
 import type {
@@ -19,9 +17,8 @@ import { offsetPastLeap } from './read/past-leap.ts';
 import type { OutgoingRecord, Position, RecordBatch } from '../record.ts';
 import type { TopicSettings } from '../topics.ts';
 import { Appender } from './append/appender.ts';
-import { parseAddress } from './cluster/brokers.ts';
-import { Cluster, retryOrFail } from './cluster/cluster.ts';
-import type { ThrottleListener } from './cluster/throttling.ts';
+import { type Cluster, retryOrFail } from './cluster/cluster.ts';
+import { type KafkaClientOptions, openCluster } from './cluster/open-cluster.ts';
 import type { GroupContext } from './group/claim-runner.ts';
 import { GroupMembership } from './group/group-membership.ts';
 import { storedPosition } from './group/kept-position.ts';
@@ -41,7 +38,6 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 const DEFAULT_QUEUED_BYTES = 64 * 1_048_576;
 const DEFAULT_SESSION_MS = 6000;
 const DEFAULT_TRANSACTION_MS = 15_000;
-const MAX_CONNECT_MS = 5000;
 /** A start opens many connections for its reads, of which few are needed afterwards. */
 const SPARE_FETCH_MS = 7000;
 const REMINDER_MS = 30_000;
@@ -50,23 +46,9 @@ const EMPTY_RECORD: SealProbe = { key: null, value: null };
 /** `group` covers joining, claiming and committing. `describe` covers offset and partition lookups. */
 type KafkaOperation = 'append' | 'read' | 'group' | 'describe';
 
-export interface KafkaLogOptions {
-  /** Bootstrap brokers, as `host:port`. */
-  readonly brokers: readonly string[];
-  /** The client's name in broker logs and quotas. */
-  readonly clientId: string;
-  /** Returns the options of `tls.connect` for each new connection. Without it, connections are not encrypted. */
-  readonly tls?: () => ConnectionOptions;
-  readonly sasl?: KafkaSasl;
-  readonly logger?: Logger;
+export interface KafkaLogOptions extends KafkaClientOptions {
   /** Called for each failure that needs operator action, such as a missing ACL. */
   readonly onLastingError?: (operation: KafkaOperation, error: LogError) => void;
-  /** Called for each request to a broker, with its name in Kafka's protocol. */
-  readonly onRequest?: (apiName: string) => void;
-  /** Called for each answer to a write, with the broker's `host:port`. */
-  readonly onWritten?: (broker: string, durationMs: number) => void;
-  /** Called when a quota makes the client wait. */
-  readonly onThrottled?: ThrottleListener;
   /** Called when a claim resumes from the copy of a position that the brokers have deleted. */
   readonly onPositionExpired?: (group: string) => void;
   /** Called when a topic that this client has used turns out to have been deleted and created again. */
@@ -136,21 +118,7 @@ export class KafkaLog implements Log {
     this.#timeoutMs = timeoutMs;
     this.#sasl = options.sasl;
     this.#report = persistentErrorReporter(options);
-    this.#cluster = new Cluster(
-      options.brokers.map(parseAddress),
-      {
-        clientId: options.clientId,
-        ssl: options.tls ?? null,
-        sasl: options.sasl ?? null,
-        connectTimeoutMs: Math.min(MAX_CONNECT_MS, Math.ceil(timeoutMs / 2)),
-        requestTimeoutMs: timeoutMs,
-        logger,
-        sockets,
-        onRequest: options.onRequest,
-        onWritten: options.onWritten,
-      },
-      options.onThrottled,
-    );
+    this.#cluster = openCluster(options, timeoutMs, sockets);
     const cluster = this.#cluster;
     cluster.lives.onReplaced = (topic) => {
       logger.error({ topic }, 'The topic was deleted and created again, so all that it held is lost');

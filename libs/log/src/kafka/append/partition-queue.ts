@@ -1,11 +1,13 @@
 import { Backoff } from '@tandem/runtime/time';
 
-import type { LogError } from '../../log-error.ts';
-import type { OutgoingRecord, Position } from '../../record.ts';
+import { LogError } from '../../log-error.ts';
+import type { OutgoingRecord } from '../../record.ts';
+import type { BatchCompression } from '../wire/codecs.ts';
 import { BrokerError } from '../wire/errors.ts';
 import type { Producer } from '../wire/messages.ts';
 import { encodeBatch, MAX_BATCH_BYTES } from '../wire/record-batch.ts';
 import { FIRST_BACKOFF_MS } from '../wire/retry.ts';
+import type { PendingAppend } from './pending-append.ts';
 
 interface QueuedRecord {
   readonly record: OutgoingRecord;
@@ -16,36 +18,62 @@ interface QueuedRecord {
   readonly index: number;
 }
 
-interface Batch {
+/** What became of one attempt to send a batch. */
+export type BatchAnswer =
+  | { readonly kind: 'written'; readonly baseOffset: number }
+  | { readonly kind: 'failed'; readonly error: unknown };
+
+/** Records that have got their sequence numbers. Every attempt sends the same bytes. */
+export interface Batch {
   readonly records: readonly QueuedRecord[];
   readonly bytes: Buffer;
+  readonly baseSequence: number;
+  state: BatchAnswer | { readonly kind: 'due' | 'in-flight' };
+  /** Whether an attempt has ended with anything but a refusal that rules it out. */
+  mayBeWritten: boolean;
 }
 
+/** Brokers recognise a repeat among the last five batches of a producer in a partition. */
+export const MAX_IN_FLIGHT = 5;
 const MAX_BACKOFF_MS = 500;
+/** A request ends within this time of its deadline, unless it waits behind one that a quota holds back. */
+const OVERDUE_MS = 400;
 const TOO_LARGE = new Set(['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE']);
+const NOT_WRITTEN = new Set([...TOO_LARGE, 'OUT_OF_ORDER_SEQUENCE_NUMBER']);
 const MAX_SEQUENCE = 0x7fff_ffff;
 
-/** Holds one partition's queued records, in order, and its producer sequence number. */
+/**
+ * Holds one partition's records, in order, and its producer sequence. Several batches can be in flight. If one fails,
+ * the broker refuses those behind it for the gap in the sequence, and all are sent again.
+ */
 export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
-  /** True while a batch is in flight, which blocks further batches. */
-  busy = false;
   /** True during a leader lookup. */
   findingLeader = false;
   /** The error of the last attempt, if it failed. */
   lastError: unknown;
+  readonly #compression: BatchCompression;
   #waiting: QueuedRecord[] = [];
   #waitingBytes = 0;
-  #batch: Batch | undefined;
+  /** The batches that are not acknowledged, oldest first. */
+  #batches: Batch[] = [];
   #sequence: { readonly producer: Producer; next: number } | undefined;
+  #lastProducer: Producer | undefined;
+  /**
+   * The broker that acknowledged the last batch, unless something has failed since. Only that one gets several at
+   * once: a broker that does not know the producer yet takes any sequence number, so a batch could overtake there.
+   */
+  #provenLeader: number | undefined;
+  #leader: number | undefined;
   #maxBatchBytes = MAX_BATCH_BYTES;
   #notBefore = 0;
   readonly #backoff = new Backoff({ firstMs: FIRST_BACKOFF_MS, maxMs: MAX_BACKOFF_MS });
 
-  constructor(topic: string, partition: number) {
+  constructor(topic: string, partition: number, compression: BatchCompression = 'none') {
     this.topic = topic;
     this.partition = partition;
+    this.#compression = compression;
   }
 
   push(record: QueuedRecord): void {
@@ -54,18 +82,33 @@ export class PartitionQueue {
   }
 
   get isEmpty(): boolean {
-    return this.#batch === undefined && this.#waiting.length === 0;
+    return this.#batches.length === 0 && this.#waiting.length === 0;
   }
 
-  /** Whether the next batch may be sent now. */
-  sendable(now: number): boolean {
-    return !this.busy && !this.findingLeader && !this.isEmpty && now >= this.#notBefore;
+  get isInFlight(): boolean {
+    return this.#batches.some(({ state }) => state.kind === 'in-flight');
+  }
+
+  /** Whether the next batch may be sent to that broker now. */
+  sendable(now: number, leader: number | undefined): boolean {
+    const hasNext = this.#due !== undefined || (this.#waiting.length > 0 && this.#batches.length < MAX_IN_FLIGHT);
+    if (!hasNext || this.findingLeader || now < this.#notBefore) return false;
+    return !this.isInFlight || (leader !== undefined && leader === this.#provenLeader);
+  }
+
+  get #due(): Batch | undefined {
+    return this.#batches.find(({ state }) => state.kind === 'due');
+  }
+
+  /** An upper bound on the size of the records that are in no batch yet. */
+  get waitingBytes(): number {
+    return this.#waitingBytes;
   }
 
   /** An upper bound on the size of the next batch. */
   get nextBytes(): number {
-    if (this.#batch !== undefined) return this.#batch.bytes.length;
-    return Math.max(this.#waiting[0]?.bytes ?? 0, Math.min(this.#maxBatchBytes, this.#waitingBytes));
+    const first = this.#waiting[0]?.bytes ?? 0;
+    return this.#due?.bytes.length ?? Math.max(first, Math.min(this.#maxBatchBytes, this.#waitingBytes));
   }
 
   /** Whether a producer is needed before {@link takeBatch}. */
@@ -73,35 +116,53 @@ export class PartitionQueue {
     return this.#sequence === undefined;
   }
 
-  /** Starts a new sequence at 0. */
+  /** Starts a new sequence at 0, unless one is running or the last one had that producer. */
   startSequence(producer: Producer): void {
+    if (this.#sequence !== undefined || producer === this.#lastProducer) return;
+    this.#lastProducer = producer;
     this.#sequence = { producer, next: 0 };
   }
 
   /** The deadline of the oldest record, in monotonic ms. */
   get deadline(): number {
-    return (this.#batch?.records ?? this.#waiting)[0]?.pending.deadline ?? Infinity;
+    return (this.#batches[0]?.records ?? this.#waiting)[0]?.pending.deadline ?? Infinity;
   }
 
-  /** Returns the unchanged batch of the previous attempt, or encodes a new batch. */
-  takeBatch(): Buffer {
-    if (this.#batch !== undefined) return this.#batch.bytes;
+  /** Returns the oldest batch that has to be sent again, or else a new one. It is in flight until it is answered. */
+  takeBatch(leader: number): Batch {
+    const batch = this.#due ?? this.#encode();
+    batch.state = { kind: 'in-flight' };
+    if (leader !== this.#provenLeader) this.#provenLeader = undefined;
+    this.#leader = leader;
+    return batch;
+  }
+
+  #encode(): Batch {
     const sequence = this.#sequence;
     if (sequence === undefined) throw new Error('a batch needs a producer');
-    const records = this.#dequeue(this.#batchLength());
-    const origin = { baseSequence: sequence.next, transactional: false, ...sequence.producer };
+    const records = this.#waiting.slice(0, this.#batchLength());
+    const baseSequence = sequence.next;
     const bytes = encodeBatch(
       records.map(({ record }) => record),
-      origin,
+      { baseSequence, transactional: false, ...sequence.producer },
+      this.#compression,
     );
-    this.#batch = { records, bytes };
-    return bytes;
+    this.#dequeue(records.length);
+    sequence.next = (baseSequence + records.length) % (MAX_SEQUENCE + 1);
+    const batch: Batch = { records, bytes, baseSequence, state: { kind: 'due' }, mayBeWritten: false };
+    this.#batches.push(batch);
+    return batch;
   }
 
   #dequeue(count: number): QueuedRecord[] {
     const records = this.#waiting.splice(0, count);
-    for (const { bytes } of records) this.#waitingBytes -= bytes;
+    this.#waitingBytes -= bytesOf(records);
     return records;
+  }
+
+  #requeue(batches: readonly Batch[]): void {
+    this.#waiting = [...batches.flatMap(({ records }) => records), ...this.#waiting];
+    this.#waitingBytes = bytesOf(this.#waiting);
   }
 
   #batchLength(): number {
@@ -113,24 +174,40 @@ export class PartitionQueue {
     return end < 0 ? this.#waiting.length : end;
   }
 
-  /** Marks the current batch as written. */
-  acknowledge(baseOffset: number): void {
-    const records = this.#batch?.records ?? [];
-    if (this.#sequence !== undefined) {
-      this.#sequence.next = (this.#sequence.next + records.length) % (MAX_SEQUENCE + 1);
+  /**
+   * Notes the answer to a batch, and acknowledges the written ones in order. If the oldest has failed, this returns its
+   * failure once nothing is in flight. All batches are then due again.
+   */
+  answer(batch: Batch, answer: BatchAnswer): { readonly error: unknown } | undefined {
+    // It has been rejected meanwhile.
+    if (!this.#batches.includes(batch)) return undefined;
+    batch.state = answer;
+    batch.mayBeWritten ||= answer.kind === 'written' || !hasType(answer.error, NOT_WRITTEN);
+    for (let head = this.#batches[0]; head?.state.kind === 'written'; head = this.#batches[0]) {
+      this.#batches.shift();
+      this.#acknowledge(head, head.state.baseOffset);
     }
-    this.#clearBatch();
-    for (const [i, { pending, index }] of records.entries()) pending.acknowledge(index, baseOffset + i);
+    if (this.#batches.some(({ state }) => state.kind === 'failed')) this.#provenLeader = undefined;
+    const failure = this.#batches[0]?.state;
+    if (failure?.kind !== 'failed' || this.isInFlight) return undefined;
+    for (const each of this.#batches) each.state = { kind: 'due' };
+    return failure;
   }
 
-  #clearBatch(): void {
-    this.#batch = undefined;
+  #acknowledge({ records }: Batch, baseOffset: number): void {
+    this.#provenLeader = this.#leader;
+    this.#resetBackoff();
+    let offset = baseOffset;
+    for (const { pending, index } of records) pending.acknowledge(index, offset++);
+  }
+
+  #resetBackoff(): void {
     this.#notBefore = 0;
     this.lastError = undefined;
     this.#backoff.reset();
   }
 
-  /** Keeps the batch for a retry and returns the backoff in ms. */
+  /** Keeps the batches for a retry and returns the backoff in ms. */
   retryLater(now: number, error: unknown): number {
     const waitMs = this.#backoff.next();
     this.lastError = error;
@@ -139,31 +216,46 @@ export class PartitionQueue {
   }
 
   /**
-   * Splits a multi-record batch that the broker rejected as too large. None of it was written, so its sequence numbers
-   * can be reused.
+   * Splits a multi-record batch that the broker rejected as too large. Neither it nor those behind it were written, so
+   * their sequence numbers can be reused.
    */
   split(error: unknown): boolean {
-    const batch = this.#batch;
-    if (batch === undefined || batch.records.length < 2) return false;
-    if (!(error instanceof BrokerError) || !TOO_LARGE.has(error.type)) return false;
-    this.#maxBatchBytes = Math.ceil(Math.min(batch.bytes.length, this.#maxBatchBytes) / 2);
-    this.#waiting = [...batch.records, ...this.#waiting];
-    for (const { bytes } of batch.records) this.#waitingBytes += bytes;
-    this.#clearBatch();
+    const [head, ...behind] = this.#batches;
+    if (head === undefined || this.#sequence === undefined || head.records.length < 2) return false;
+    if (!hasType(error, TOO_LARGE) || behind.some(({ mayBeWritten }) => mayBeWritten)) return false;
+    this.#maxBatchBytes = Math.ceil(Math.min(bytesOf(head.records), this.#maxBatchBytes) / 2);
+    this.#sequence.next = head.baseSequence;
+    this.#requeue(this.#batches.splice(0));
+    this.#resetBackoff();
     return true;
   }
 
-  /** Rejects the current batch, or the next one if none is encoded yet, and ends the sequence. */
+  /**
+   * Rejects the oldest batch, or the next one if none is encoded yet, and ends the sequence. A batch behind it is
+   * rejected too if it may be written, because a broker would not recognise it under another producer id. So is the
+   * rest of each failed append, which would otherwise overtake its beginning.
+   */
   rejectBatch(error: LogError): void {
-    const records = this.#batch?.records ?? this.#dequeue(this.#batchLength());
+    const [head, ...behind] = this.#batches.splice(0);
+    const isDoubtful = ({ mayBeWritten, state }: Batch): boolean => mayBeWritten || state.kind === 'in-flight';
+    const records = head?.records ?? this.#dequeue(this.#batchLength());
+    const doubtful = behind.filter(isDoubtful).flatMap((batch) => batch.records);
+    const failed = new Set([...records, ...doubtful].map(({ pending }) => pending));
+    const rest = [...behind.flatMap((batch) => (isDoubtful(batch) ? [] : batch.records)), ...this.#waiting];
+    this.#waiting = rest.filter(({ pending }) => !failed.has(pending));
+    this.#waitingBytes = bytesOf(this.#waiting);
     this.#sequence = undefined;
-    this.#clearBatch();
+    this.#provenLeader = undefined;
+    this.#resetBackoff();
+    const afterwards = new LogError('unavailable', `an earlier append has failed: ${error.message}`);
     for (const { pending } of records) pending.reject(error);
+    for (const { pending } of doubtful) pending.reject(afterwards);
+    for (const { pending } of rest) if (failed.has(pending)) pending.reject(afterwards);
   }
 
-  /** Rejects a batch that timed out while waiting for a retry. Returns whether it did. */
+  /** Rejects a batch that has timed out. One in flight is left to its request's own timeout. Returns whether it did. */
   expireBatch(now: number, error: LogError): boolean {
-    if (this.busy || this.#batch === undefined || this.deadline > now) return false;
+    if (this.#batches.length === 0 || this.deadline + (this.isInFlight ? OVERDUE_MS : 0) > now) return false;
     this.rejectBatch(error);
     return true;
   }
@@ -176,40 +268,10 @@ export class PartitionQueue {
   }
 }
 
-/** An `append` call in flight. It settles once each of its records is acknowledged or rejected. */
-export class PendingAppend {
-  /** Monotonic ms. */
-  readonly deadline: number;
-  readonly settled: Promise<readonly Position[]>;
-  readonly #positions: Position[];
-  #remaining: number;
-  #failure: LogError | undefined;
-  #settle: (failure: LogError | undefined) => void = () => undefined;
+function bytesOf(records: readonly QueuedRecord[]): number {
+  return records.reduce((sum, { bytes }) => sum + bytes, 0);
+}
 
-  constructor(records: readonly OutgoingRecord[], deadline: number) {
-    this.deadline = deadline;
-    this.#positions = records.map(({ topic, partition }) => ({ topic, partition, offset: -1 }));
-    this.#remaining = records.length;
-    this.settled = new Promise((resolve, reject) => {
-      this.#settle = (failure) => (failure === undefined ? resolve(this.#positions) : reject(failure));
-    });
-  }
-
-  acknowledge(index: number, offset: number): void {
-    const position = this.#positions[index];
-    if (position !== undefined)
-      this.#positions[index] = { offset, topic: position.topic, partition: position.partition };
-    this.#settleRecord();
-  }
-
-  /** Fails one record. The broker may still have written it. */
-  reject(error: LogError): void {
-    this.#failure ??= error;
-    this.#settleRecord();
-  }
-
-  #settleRecord(): void {
-    this.#remaining -= 1;
-    if (this.#remaining === 0) this.#settle(this.#failure);
-  }
+function hasType(error: unknown, types: ReadonlySet<string>): boolean {
+  return error instanceof BrokerError && types.has(error.type);
 }

@@ -1,8 +1,8 @@
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 
 import { decompressLz4 } from '@tandem/runtime/lz4';
-import { decompressZstd } from '@tandem/runtime/zstd';
-import { uncompressSync } from 'snappy';
+import { compressZstd, decompressZstd } from '@tandem/runtime/zstd';
+import { compressSync, uncompressSync } from 'snappy';
 
 import { ByteReader } from './primitives.ts';
 
@@ -19,6 +19,15 @@ export const CODECS: Readonly<Record<number, Codec>> = {
   3: { name: 'lz4', inflate: decompressLz4 },
   4: { name: 'zstd', inflate: inflateZstd },
 };
+
+/** The codecs in which batches can be written. Every client reads snappy as one block, without Java's frames. */
+export const COMPRESSORS = {
+  gzip: { number: 1, compress: (data: Buffer): Buffer => gzipSync(data, { level: 1 }) },
+  snappy: { number: 2, compress: (data: Buffer): Buffer => compressSync(data, { copyOutputData: true }) },
+  zstd: { number: 4, compress: (data: Buffer): Buffer => compressZstd(data) },
+} as const;
+
+export type BatchCompression = 'none' | keyof typeof COMPRESSORS;
 
 /** Java frames its snappy blocks. The header is this mark and two version numbers. */
 const XERIAL = Buffer.from('\x82SNAPPY\0', 'latin1');

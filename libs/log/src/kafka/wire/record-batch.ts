@@ -3,7 +3,7 @@ import { crc32c } from '@node-rs/crc32';
 import { HeaderAssembler } from '../../header-assembler.ts';
 import { messageOf } from '../../log-error.ts';
 import type { LogRecord, OutgoingRecord, RecordHeaders } from '../../record.ts';
-import { CODECS } from './codecs.ts';
+import { type BatchCompression, CODECS, COMPRESSORS } from './codecs.ts';
 import type { Producer } from './messages.ts';
 import { ByteReader, varintSize, writeVarint } from './primitives.ts';
 
@@ -58,10 +58,14 @@ export function recordBytes({ key, value, headers }: BatchRecord): number {
 }
 
 /**
- * Encodes records as one uncompressed batch. Values are already compressed, and this lets readers skip records by
- * their headers. Bytes are copied once and the checksum is computed natively.
+ * Encodes records as one batch. Those of the log are not compressed: their values already are, and this lets readers
+ * skip records by their headers. Bytes are copied once and the checksum is computed natively.
  */
-export function encodeBatch(records: readonly BatchRecord[], origin: BatchOrigin): Buffer {
+export function encodeBatch(
+  records: readonly BatchRecord[],
+  origin: BatchOrigin,
+  compression: BatchCompression = 'none',
+): Buffer {
   const bound = records.reduce<number>((sum, record) => sum + recordBytes(record), BATCH.records);
   const bytes = Buffer.allocUnsafe(bound);
   // The broker sets offset, epoch and, with LogAppendTime, the times.
@@ -77,22 +81,25 @@ export function encodeBatch(records: readonly BatchRecord[], origin: BatchOrigin
   }
   bytes.writeBigInt64BE(BigInt(firstMs), BATCH.firstTimestamp);
   bytes.writeBigInt64BE(BigInt(maxMs), BATCH.maxTimestamp);
-  writeFields(bytes, end, records.length, origin);
-  return bytes.subarray(0, end);
+  if (compression === 'none') return withFields(bytes.subarray(0, end), records.length, origin, 0);
+  const { number, compress } = COMPRESSORS[compression];
+  const compressed = Buffer.concat([bytes.subarray(0, BATCH.records), compress(bytes.subarray(BATCH.records, end))]);
+  return withFields(compressed, records.length, origin, number);
 }
 
-function writeFields(bytes: Buffer, end: number, count: number, origin: BatchOrigin): void {
+function withFields(bytes: Buffer, count: number, origin: BatchOrigin, codec: number): Buffer {
   bytes.writeBigInt64BE(0n, BATCH.baseOffset);
-  bytes.writeInt32BE(end - BATCH_PREFIX_BYTES, BATCH.length);
+  bytes.writeInt32BE(bytes.length - BATCH_PREFIX_BYTES, BATCH.length);
   bytes.writeInt32BE(-1, BATCH.leaderEpoch);
   bytes.writeInt8(MAGIC, BATCH.magic);
-  bytes.writeInt16BE(origin.transactional ? ATTRIBUTES.transactional : 0, BATCH.attributes);
+  bytes.writeInt16BE(codec | (origin.transactional ? ATTRIBUTES.transactional : 0), BATCH.attributes);
   bytes.writeInt32BE(count - 1, BATCH.lastOffsetDelta);
   bytes.writeBigInt64BE(BigInt(origin.producerId), BATCH.producerId);
   bytes.writeInt16BE(origin.producerEpoch, BATCH.producerEpoch);
   bytes.writeInt32BE(origin.baseSequence, BATCH.baseSequence);
   bytes.writeInt32BE(count, BATCH.count);
-  bytes.writeUInt32BE(crc32c(bytes.subarray(BATCH.attributes, end)), BATCH.crc);
+  bytes.writeUInt32BE(crc32c(bytes.subarray(BATCH.attributes)), BATCH.crc);
+  return bytes;
 }
 
 function writeRecord(bytes: Buffer, at: number, record: BatchRecord, offsetDelta: number, deltaMs: number): number {
@@ -303,7 +310,7 @@ class Batch {
     return reader.bytes.length;
   }
 
-  /** Tandem never compresses batches, but a broker does if the topic's `compression.type` names a codec. */
+  /** The log's batches are written uncompressed, but a broker compresses them if the topic's `compression.type` names a codec. */
   #records(): Buffer {
     const bytes = this.#bytes.subarray(BATCH.records);
     const number = this.#attributes & ATTRIBUTES.codec;

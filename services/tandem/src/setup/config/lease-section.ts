@@ -1,7 +1,6 @@
 import { duration, secretKeys, secretUrl, section } from '@tandem/runtime/config';
+import { tlsSection } from '@tandem/runtime/connection-config';
 import { z } from 'zod';
-
-import { tlsSection } from './tls-section.ts';
 
 const nodes = z.array(z.string().regex(/^[^\s,]+:\d{1,5}$/, 'expected host:port'));
 

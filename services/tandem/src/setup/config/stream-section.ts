@@ -1,9 +1,7 @@
 import { MAX_SHARDS } from '@tandem/prometheus/series';
 import { derived, duration, section, size, unlisted } from '@tandem/runtime/config';
+import { brokerList, saslSection, tlsSection } from '@tandem/runtime/connection-config';
 import { z } from 'zod';
-
-import { saslSection } from './sasl-section.ts';
-import { tlsSection } from './tls-section.ts';
 
 const spreadCluster = z.strictObject({
   tenant: z.string().min(1).default('anonymous').describe('Tenant of the cluster.'),
@@ -41,10 +39,7 @@ const spreadList = z
   );
 
 const kafkaSection = section({
-  brokers: z
-    .array(z.string().regex(/^[^\s,:]+:\d{1,5}$|^\[[^\]\s]+\]:\d{1,5}$/, 'expected host:port'))
-    .default([])
-    .describe('Bootstrap brokers, as host:port.'),
+  brokers: brokerList.default([]).describe('Bootstrap brokers, as host:port.'),
   topic_prefix: z
     .string()
     .regex(/^[a-zA-Z0-9._-]{0,100}$/, 'expected letters, digits, dots, underscores and dashes')

@@ -1,5 +1,4 @@
 import { join, resolve } from 'node:path';
-import type { ConnectionOptions } from 'node:tls';
 
 import { defined } from '@tandem/admin/defined';
 import { FORWARDED, isTopicOf } from '@tandem/admin/log/embedded';
@@ -8,12 +7,14 @@ import { InstancesTopic } from '@tandem/admin/status/instances-topic';
 import type { LeaseStore } from '@tandem/leases';
 import type { Log, LogLayout, RepartitionedLog } from '@tandem/log';
 import type { Needs } from '@tandem/log/embedded';
-import type { KafkaLog, KafkaSasl } from '@tandem/log/kafka';
+import type { KafkaLog } from '@tandem/log/kafka';
 import type { Secret } from '@tandem/runtime/config';
-import { certificateSource, type SecretSource, secretSource } from '@tandem/runtime/secret-files';
+import { tlsOptionsOf } from '@tandem/runtime/connection-config';
+import { type SecretSource, secretSource } from '@tandem/runtime/secret-files';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { requireWritable, withActiveLayout } from '@tandem/topics/setup';
 
+import { VERSION } from '../../version.ts';
 import { usesTls } from '../config/redis-tls.ts';
 import type { TandemConfig } from '../config/schema.ts';
 import type { LogHealth } from './health.ts';
@@ -74,19 +75,15 @@ export async function openKafka(
   health?: LogHealth,
   { isLight = false } = {},
 ): Promise<KafkaLog> {
-  const { openKafkaLog } = await import('@tandem/log/kafka');
-  const { brokers, client_id: clientId, request_timeout: timeoutMs, tls } = config.stream.kafka;
+  const { clientOptionsOf, openKafkaLog } = await import('@tandem/log/kafka');
+  const { request_timeout: timeoutMs } = config.stream.kafka;
   const { session_timeout: sessionTimeoutMs, client_rack: rack, topic_prefix: prefix } = config.stream.kafka;
   return openKafkaLog(
     defined({
-      brokers,
-      clientId,
+      ...(await clientOptionsOf(config.stream.kafka, `tandem/${VERSION}`, logger)),
       timeoutMs,
       sessionTimeoutMs,
       rack: rack === undefined ? undefined : { id: rack, topics: BULK_TOPICS.map((id) => prefix + id) },
-      logger,
-      tls: tls.enabled ? tlsOf(tls) : undefined,
-      sasl: await saslOf(config.stream.kafka, logger),
       onLastingError: health?.report,
       onRequest: health?.reportRequest,
       onWritten: health?.reportWrite,
@@ -129,46 +126,12 @@ export async function openLeases(config: TandemConfig, logger: Logger): Promise<
       sentinelPassword: passwordOf(redis.sentinel_password, redis.sentinel_password_file),
       keyPrefix: redis.key_prefix,
       timeoutMs: redis.timeout,
-      tls: usesTls(redis) ? tlsOf(redis.tls) : undefined,
+      tls: usesTls(redis) ? tlsOptionsOf(redis.tls) : undefined,
       logger,
     }),
   );
 }
 
-type TlsConfig = TandemConfig['lease']['redis']['tls'];
-type KafkaConfig = TandemConfig['stream']['kafka'];
-
-const SASL_MECHANISMS = {
-  plain: 'PLAIN',
-  'scram-sha-256': 'SCRAM-SHA-256',
-  'scram-sha-512': 'SCRAM-SHA-512',
-} as const;
-
-async function saslOf({ brokers, sasl }: KafkaConfig, logger: Logger): Promise<KafkaSasl | undefined> {
-  const { mechanism, username, password, oauth2, token_file: file = '', extensions } = sasl;
-  if (mechanism === undefined) return undefined;
-  if (mechanism === 'aws-msk-iam') {
-    const { mskTokens } = await import('./msk-tokens.ts');
-    return { mechanism: 'OAUTHBEARER', tokens: await mskTokens({ brokers, sasl }) };
-  }
-  if (mechanism === 'oauthbearer') {
-    const { endpointTokens, fileTokens } = await import('./kafka-tokens.ts');
-    const tokens = oauth2 === undefined ? fileTokens(file) : endpointTokens(oauth2, logger);
-    return { mechanism: 'OAUTHBEARER', tokens, extensions };
-  }
-  return {
-    mechanism: SASL_MECHANISMS[mechanism],
-    username: username ?? '',
-    password: secretSource(password?.reveal(), sasl.password_file),
-  };
-}
-
 function passwordOf(password: Secret | undefined, file: string | undefined): SecretSource | undefined {
   return password && secretSource(password.reveal(), file);
-}
-
-function tlsOf(tls: TlsConfig): () => ConnectionOptions {
-  const certificates = certificateSource(tls);
-  const fixed = defined({ servername: tls.server_name, rejectUnauthorized: !tls.insecure_skip_verify });
-  return () => ({ ...fixed, ...certificates.current() });
 }

@@ -1,5 +1,6 @@
-import { filePath, section } from '@tandem/runtime/config';
 import { z } from 'zod';
+
+import { filePath, section } from '../config/index.ts';
 
 /** The keys of Prometheus' `tls_config`. */
 export const tlsKeys = {

@@ -1,6 +1,6 @@
-import { filePath, needs, secret, secretKeys, secretUrl, section, url } from '@tandem/runtime/config';
 import { z } from 'zod';
 
+import { filePath, needs, secret, secretKeys, secretUrl, section, url } from '../config/index.ts';
 import { tlsKeys } from './tls-section.ts';
 
 /** The keys have the same names as in Prometheus. */

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import type { TokenSource } from '@tandem/log/kafka';
+import { saslSection } from '@tandem/runtime/connection-config';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { createCertificates, tempDir, TokenServer, unsignedToken, until } from '@tandem/testing';
 
-import { saslSection } from '../../../src/setup/config/sasl-section.ts';
-import { endpointTokens, fileTokens } from '../../../src/setup/log/kafka-tokens.ts';
+import { endpointTokens, fileTokens } from '../../../src/kafka/access/kafka-tokens.ts';
+import type { TokenSource } from '../../../src/kafka/index.ts';
 
 const MINUTE_MS = 60_000;
 const folder = tempDir('kafka-tokens');

@@ -1,13 +1,12 @@
 // Amazon MSK takes a presigned URL as the token of an OAUTHBEARER login. Nothing is ever sent to that URL.
-import { LogError } from '@tandem/log';
-import type { TokenSource } from '@tandem/log/kafka';
+import type { KafkaAccess } from '@tandem/runtime/connection-config';
 import { describeError } from '@tandem/runtime/errors';
 import { awsRegion, loadAwsSigner, Redactor } from '@tandem/runtime/http-client';
 
-import { VERSION } from '../../version.ts';
-import type { TandemConfig } from '../config/schema.ts';
+import { LogError } from '../../log-error.ts';
+import type { TokenSource } from '../wire/oauth-bearer.ts';
 
-type MskConfig = Pick<TandemConfig['stream']['kafka'], 'brokers' | 'sasl'>;
+type MskConfig = Pick<KafkaAccess, 'brokers' | 'sasl'>;
 
 const LIFETIME_SECONDS = 900;
 const REGION_IN_ADDRESS = /\.kafka(?:-serverless)?\.([a-z\d-]+)\.amazonaws\.com/u;
@@ -17,10 +16,9 @@ const REGION_IN_ADDRESS = /\.kafka(?:-serverless)?\.([a-z\d-]+)\.amazonaws\.com/
  *
  * @throws {LogError} `misconfigured` if nothing names the region
  */
-export async function mskTokens(config: MskConfig, now: () => number = Date.now): Promise<TokenSource> {
+export async function mskTokens(config: MskConfig, userAgent: string): Promise<TokenSource> {
   const region = await regionOf(config);
-  const userAgent = `tandem/${VERSION}`;
-  const context = { userAgent, environment: process.env, redactor: new Redactor(), now };
+  const context = { userAgent, environment: process.env, redactor: new Redactor(), now: Date.now };
   const signer = await loadAwsSigner({ ...config.sasl.sigv4, region, service_name: 'kafka-cluster' }, context);
   const url = new URL(`https://kafka.${region}.amazonaws.com/?Action=kafka-cluster:Connect`);
   return {
@@ -39,6 +37,6 @@ async function regionOf({ brokers, sasl: { sigv4 } }: MskConfig): Promise<string
   try {
     return named ?? (await awsRegion(sigv4?.profile, process.env));
   } catch (cause) {
-    throw new LogError('misconfigured', `cannot use stream.kafka.sasl: ${describeError(cause)}`);
+    throw new LogError('misconfigured', `cannot use kafka.sasl: ${describeError(cause)}`);
   }
 }

@@ -1,12 +1,12 @@
-import type { TokenSource } from '@tandem/log/kafka';
+import type { KafkaAccess } from '@tandem/runtime/connection-config';
 import { describeError } from '@tandem/runtime/errors';
 import { ClientCredentials, jwtExpiryMs, type OAuth2Config, Redactor } from '@tandem/runtime/http-client';
 import { secretSource } from '@tandem/runtime/secret-files';
 import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 
-import type { TandemConfig } from '../config/schema.ts';
+import type { TokenSource } from '../wire/oauth-bearer.ts';
 
-type OAuth2Section = NonNullable<TandemConfig['stream']['kafka']['sasl']['oauth2']>;
+type OAuth2Section = NonNullable<KafkaAccess['sasl']['oauth2']>;
 
 const REMINDER_MS = 30_000;
 
