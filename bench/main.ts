@@ -32,6 +32,8 @@ import { benchWide } from './rollup/wide/benchmark.ts';
 import { benchWaits } from './rollup/wide/waits.ts';
 import { benchScaleOut } from './scale-out/benchmark.ts';
 import { benchStart } from './start/benchmark.ts';
+import { benchTopic } from './topic/benchmark.ts';
+import { FORMATS } from './topic/writers.ts';
 import { WORKLOADS } from './workloads.ts';
 
 /** Each part of the ingest benchmark has its own report. */
@@ -68,6 +70,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   scale    CPU of a saturated tandem up with ten times the series, clusters, tenants or churn
   scale-out CPU and the busiest instance's share, with 1, 2 and 4 instances of each service on Kafka
   aggregates CPU and memory of a store's aggregates, compared with vmagent's stream aggregation
+  topic    CPU and memory of writing to a Kafka topic, compared with prometheus-kafka-adapter
   ingest   CPU, memory and latency of ingest on both logs, compared with vmagent
   dedup    CPU, memory and failover time of dedup, with requests from a real Prometheus
   alerts   CPU, memory, latency and notification delay, compared with Alertmanager
@@ -90,7 +93,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
              or of all: ${PAGE_PARTS.join(', ')}
 
 These flags change what is measured. Lists are comma-separated:
-  --series     series counts for all and aggregates, and for rates, wide and waits of rollup (default ${SERIES});
+  --series     series counts for all, aggregates and topic, and for rates, wide and waits of rollup (default ${SERIES});
                a million needs two idle cores and a lot of memory;
                or per replica for paced (default ${PACED.series})
   --loads      loads of paced and path: ${LOADS.join(', ')}
@@ -100,6 +103,7 @@ These flags change what is measured. Lists are comma-separated:
   --workloads  bodies: ${WORKLOADS.map(({ id }) => id).join(', ')}
   --protocols  protocols of paced and path: ${ROUTE_IDS.join(', ')}
   --encodings  encodings of paced: ${ENCODINGS.join(', ')}
+  --formats    formats of topic: ${FORMATS.join(', ')}
   --slos       SLOs of rollup, with 1000 series each (default ${SLOS})
   --clusters   cluster counts of alerting (default ${CLUSTERS})
   --partitions the partitions of Tandem's log in alerting (default: Tandem's own)
@@ -145,6 +149,7 @@ const { values, positionals } = parseArgs({
     events: { type: 'string' },
     shards: { type: 'string' },
     'memory-limit': { type: 'string' },
+    formats: { type: 'string' },
     slos: { type: 'string' },
   },
 });
@@ -176,6 +181,7 @@ const parts = chosen(values.parts ?? (isPart ? 'cost' : undefined), PARTS);
 const slos = Number(values.slos ?? SLOS);
 const rollupParts = chosen(values.parts ?? (values.slos === undefined ? undefined : 'slo'), ROLLUP_PARTS);
 const pageParts = chosen(values.parts, PAGE_PARTS);
+const formats = chosen(values.formats, FORMATS);
 const events = chosen(values.events, EVENT_IDS);
 const eventSubjects = chosen(values.subjects, EVENT_SUBJECTS) ?? [];
 const [shards] = numbers(values.shards);
@@ -201,6 +207,7 @@ if (
   !(name === 'all' ? pageParts : name === 'rollup' ? rollupParts : parts) ||
   (name === 'events' ? eventSubjects : subjects).length === 0 ||
   !events ||
+  !formats ||
   !isPositive(shards ?? 1) ||
   !isPositive(limitMib ?? 1) ||
   !workloads
@@ -246,6 +253,8 @@ if (
   await show(await benchScaleOut({ ...load, instances, report }));
 } else if (name === 'aggregates') {
   for (const count of series) await show(await benchAggregates({ series: count, against }));
+} else if (name === 'topic') {
+  for (const count of series) await show(await benchTopic({ series: count, formats }));
 } else if (name === 'ingest') {
   const options = { rounds, samplesPerRun, minutes, select: { subjects, workloads }, report };
   for (const part of parts ?? []) await show(await INGEST_PARTS[part](options));

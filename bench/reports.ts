@@ -22,6 +22,7 @@ import { renderWide, type WideResult } from './rollup/wide/benchmark.ts';
 import { renderWaits, type WaitsResult } from './rollup/wide/waits.ts';
 import { renderScaleOut, type ScaleOutResult } from './scale-out/report.ts';
 import { renderStart, type StartResult } from './start/benchmark.ts';
+import { renderTopic, type TopicResult } from './topic/benchmark.ts';
 
 interface Results {
   readonly paced: PacedResult;
@@ -35,6 +36,7 @@ interface Results {
   readonly 'ingest-memory': IngestMemoryResult;
   readonly 'ingest-otlp': IngestOtlpResult;
   readonly aggregates: AggregatesResult;
+  readonly topic: TopicResult;
   readonly dedup: DedupResult;
   readonly alerts: AlertsResult;
   readonly alerting: AlertingResult;
@@ -59,6 +61,7 @@ const REPORTS: { [Name in keyof Results]: [title: string, render: (result: Resul
   'ingest-memory': ['Ingest memory', renderIngestMemory],
   'ingest-otlp': ['OTLP', renderIngestOtlp],
   aggregates: ['Cost of aggregates', renderAggregates],
+  topic: ['Writing to a Kafka topic', renderTopic],
   dedup: ['Dedup', renderDedup],
   alerts: ['Alerts', renderAlerts],
   alerting: ['Alerting rules', renderAlerting],

@@ -51,6 +51,7 @@ export {
   type TargetSampler,
   type TenantLabels,
 } from './operations/scan.ts';
+export { type LabelSpan } from './wire/series-state.ts';
 export { type SeriesLimits } from './wire/walker.ts';
 export {
   type Group,

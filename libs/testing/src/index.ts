@@ -26,7 +26,7 @@ export { Random, testRuns, testSeed } from './random.ts';
 export { acquireKafka, kafka, type Kafka, kafkaProcess, uniquePrefix } from './kafka/acquire.ts';
 export { KafkaCluster, withKafkaAdmin } from './kafka/cluster.ts';
 export { startKafkaContainer } from './kafka/container.ts';
-export { KAFKA_VERSIONS } from './kafka/artifacts.ts';
+export { KAFKA_VERSIONS, kafkaDependency, mavenArtifacts } from './kafka/artifacts.ts';
 export { KafkaProcess, runKafkaClass, startKafka } from './kafka/process.ts';
 export { type RefusableApi, RETRIABLE_ERRORS } from './kafka/error-fields.ts';
 export { type KafkaApi, KafkaProxy, REFUSABLE_APIS } from './kafka/proxy.ts';

@@ -3,6 +3,7 @@ import type { TargetConfig } from '@tandem/forward';
 import type { PairsConfig } from '@tandem/pairs';
 import type { RollupConfig } from '@tandem/rollup/setup';
 import type { Address, SecretUrl } from '@tandem/runtime/config';
+import type { KafkaAccess } from '@tandem/runtime/connection-config';
 
 /** The keys of `tandem.yaml` that this package reads. */
 export type DoctorConfig = OwnKeys & PairsConfig & RollupConfig & ClientConfig;
@@ -19,12 +20,7 @@ interface OwnKeys {
     readonly partitions: number;
     readonly keep_backlog?: boolean;
     readonly samples_retention_size?: number | undefined;
-    readonly kafka: {
-      readonly brokers: readonly string[];
-      readonly client_rack?: string | undefined;
-      readonly tls: { readonly enabled: boolean };
-      readonly sasl: { readonly mechanism?: string | undefined };
-    };
+    readonly kafka: KafkaAccess & { readonly client_rack?: string | undefined };
   };
   readonly lease: {
     readonly driver: 'embedded' | 'redis';

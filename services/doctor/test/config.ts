@@ -3,6 +3,7 @@ import { forwardSection } from '@tandem/forward/config';
 import { ingestSection } from '@tandem/ingest/config';
 import { rollupSection } from '@tandem/rollup/config';
 import { formatProblem, parseConfig, section } from '@tandem/runtime/config';
+import { saslSection, tlsSection } from '@tandem/runtime/connection-config';
 
 import type { DoctorConfig } from '../src/config.ts';
 
@@ -17,7 +18,13 @@ const SERVICES = section({
 export function configFromText(text: string, stream: Partial<DoctorConfig['stream']> = {}): DoctorConfig {
   const outcome = parseConfig(SERVICES, { argv: [], env: {}, text });
   if (!outcome.ok) throw new Error(outcome.problems.map(formatProblem).join('\n'));
-  const kafka = { topic_prefix: 'tandem.', brokers: [], tls: { enabled: false }, sasl: {} };
+  const kafka = {
+    topic_prefix: 'tandem.',
+    brokers: [],
+    client_id: 'tandem',
+    tls: tlsSection.parse({}),
+    sasl: saslSection.parse({}),
+  };
   return {
     ...outcome.config,
     web: {},

@@ -1,4 +1,5 @@
 export { type AgeLimit, ageLimitOf } from './config/age-limits.ts';
+export { addressOf } from './config/destination.ts';
 export { type TargetConfig } from './config/index.ts';
 export { startTimeMs } from './config/start-from.ts';
 export { type Target, targetSettings } from './config/target.ts';
@@ -10,3 +11,5 @@ export { likelyPaths, recognize } from './stores/answers.ts';
 export { IS_TAKEN, MAYBE_REPEAT } from './stores/repeats.ts';
 export { wrongPathOf } from './stores/wrong-paths.ts';
 export { type ForwardSettings } from './target-forwarder.ts';
+export { openTransport, type TransportContext } from './transport/open-transport.ts';
+export type { Outcome as SendOutcome, TopicTrouble } from './transport/transport.ts';

@@ -48,7 +48,7 @@ export const FORWARD_METRICS = {
   }),
   omitted: counter({
     name: 'tandem_forward_omitted_total',
-    help: 'Exemplars and start timestamps that were left out of requests, by reason.',
+    help: 'Exemplars, start timestamps and metadata that were left out of requests, by reason.',
     labels: ['target', 'reason'],
   }),
   lostToRetention: counter({
@@ -90,7 +90,7 @@ export const FORWARD_METRICS = {
   }),
   bytes: counter({
     name: 'tandem_forward_bytes_total',
-    help: 'Compressed bytes accepted by the target.',
+    help: 'Compressed bytes accepted by the target. For a Kafka topic, keys and values before their batch is compressed.',
     labels: ['target'],
   }),
   duration: histogram({

@@ -1,5 +1,4 @@
 import type { LogRecord } from '@tandem/log';
-import type { RemoteWriteClient } from '@tandem/remote-write/client';
 import { type Logger, Note } from '@tandem/runtime/telemetry';
 
 import type { PartitionLag } from './lag-watch.ts';
@@ -7,9 +6,10 @@ import type { Reporting } from './metrics.ts';
 import { OMISSION_REASONS } from './prepare/drop-reasons.ts';
 import type { Body, Prepared } from './prepare/preparer.ts';
 import type { TenantScope } from './retention-loss.ts';
+import type { Transport } from './transport/transport.ts';
 import type { FailedAttempt, Rejected } from './verdict.ts';
 
-export type WriteClient = Pick<RemoteWriteClient, 'send'>;
+export type WriteClient = Pick<Transport, 'send'>;
 
 type Metrics = Reporting['metrics'];
 

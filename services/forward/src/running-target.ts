@@ -1,30 +1,31 @@
-import { RemoteWriteClient } from '@tandem/remote-write/client';
-
 import type { Target } from './config/target.ts';
 import { SAMPLE_DROP_REASONS } from './prepare/drop-reasons.ts';
 import { ROUTING_REASONS } from './routing/admission.ts';
 import { TargetForwarder, type TargetForwarderOptions } from './target-forwarder.ts';
+import { openTransport } from './transport/open-transport.ts';
+import type { Transport } from './transport/transport.ts';
 
 type Identity = Pick<TargetForwarderOptions, 'id' | 'startMs'>;
 type Options = Omit<TargetForwarderOptions, 'target' | 'sender' | keyof Identity> & { readonly userAgent: string };
 
-/** The client and the forwarder of one version of a target's settings. */
+/** The transport and the forwarder of one version of a target's settings. */
 export class RunningTarget {
   readonly target: Target;
   readonly #options: Options;
-  readonly #client: RemoteWriteClient;
+  readonly #transport: Transport;
   #opened: { readonly id: string; readonly forwarder: TargetForwarder } | undefined;
   #state: 'new' | 'started' | 'stopped' = 'new';
 
-  /** Opens nothing yet. @throws Error if the client's settings are unusable */
+  /** Opens nothing yet. @throws Error if the transport's settings are unusable */
   constructor(target: Target, options: Options) {
     this.target = target;
     this.#options = options;
-    const onFallback = (answer: string): void => {
-      const fields = { target: target.name, compression: target.client.compression, answer };
-      options.logger.warn(fields, 'the target does not read this compression, so it gets snappy for ten minutes');
+    const { userAgent, logger, settings } = options;
+    const onFallback = (compression: string, answer: string): void => {
+      const fields = { target: target.name, compression, answer };
+      logger.warn(fields, 'the target does not read this compression, so it gets snappy for ten minutes');
     };
-    this.#client = new RemoteWriteClient({ userAgent: options.userAgent, ...target.client, onFallback });
+    this.#transport = openTransport(target.transport, { userAgent, logger, logAccess: settings.logAccess, onFallback });
     // The counters have to exist at 0 for increase() to see the first loss.
     const { unconfirmed, dropped, aggregateRestarts } = options.metrics;
     if (target.aggregate !== undefined) {
@@ -42,7 +43,7 @@ export class RunningTarget {
     const { target } = this;
     this.#opened ??= {
       id,
-      forwarder: new TargetForwarder({ ...this.#options, target, id, startMs, sender: this.#client }),
+      forwarder: new TargetForwarder({ ...this.#options, target, id, startMs, sender: this.#transport }),
     };
     return this.#opened.forwarder;
   }
@@ -69,7 +70,7 @@ export class RunningTarget {
     try {
       await opened?.forwarder.stop();
     } finally {
-      await this.#client.close();
+      await this.#transport.close();
     }
   }
 

@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 
 import { targetGroup } from '@tandem/admin/log/target-registry';
 import type { Claim, ConsumerGroups, LogRecord, Membership, OutgoingRecord, RecordReader } from '@tandem/log';
+import type { KafkaAccess } from '@tandem/runtime/connection-config';
 import type { Supervisor } from '@tandem/runtime/lifecycle';
 import { neverBack } from '@tandem/runtime/time';
 
@@ -44,6 +45,8 @@ export interface ForwardSettings {
     readonly rollups?: string | undefined;
     readonly rejects: string;
   };
+  /** How the log gets to its brokers, if it is on Kafka. */
+  readonly logAccess?: KafkaAccess | undefined;
   /** Without it, no target gets aggregates. */
   readonly aggregation?: AggregationSettings;
   /** Interval between commits while there is nothing to send. */
@@ -56,7 +59,7 @@ export interface ForwardSettings {
 }
 
 export interface TargetForwarderOptions extends Omit<Reporting, 'target'>, Pick<AggregatesContext, 'memory'> {
-  readonly target: Omit<Target, 'client'>;
+  readonly target: Omit<Target, 'transport'>;
   /** The ID by which the log knows the target. */
   readonly id: string;
   /** Partitions without a position begin at this append time, Unix ms. By default, and with 0, at their oldest record. */
@@ -324,7 +327,7 @@ export class TargetForwarder {
   }
 
   async #forward(lane: LaneOptions, partition: PartitionObserver, aside: SetAside): Promise<void> {
-    const { target, settings } = this.#options;
+    const { target, settings, sender } = this.#options;
     const preparing = {
       target,
       families: this.#families,
@@ -336,6 +339,7 @@ export class TargetForwarder {
     await new PartitionForwarder({
       ...this.#options,
       ...lane,
+      sender: { send: (request) => sender.send({ ...request, sourcePartition: lane.claim.partition }) },
       pace: lane.selection.pace,
       partsOf: this.#partsOf,
       aside,

@@ -4,8 +4,10 @@ import type { WriteOutcome } from '@tandem/remote-write/client';
 import type { Body } from './prepare/preparer.ts';
 import type { Obstacle } from './routing/admission.ts';
 import { type KnownAnswer, likelyPaths, recognize } from './stores/answers.ts';
+import type { Outcome, PlainOutcome } from './transport/transport.ts';
 
-export type FailedAttempt = Extract<WriteOutcome, { readonly outcome: 'retry' }>;
+export type FailedAttempt = Omit<Extract<WriteOutcome, { readonly outcome: 'retry' }>, 'reason' | 'status' | 'text'> &
+  Pick<Extract<Outcome, { readonly outcome: 'retry' }>, 'reason' | 'status' | 'isPlain'>;
 
 /** What is known about the samples of a request that the target did not take whole. The others are unconfirmed. */
 export interface Shortfall {
@@ -49,7 +51,8 @@ export type Verdict =
   | Refusal;
 
 /** Reads a response by the words of known stores, and else by its status and its counts. */
-export function verdictOf(request: Body, outcome: WriteOutcome, retriesOn429: boolean): Verdict {
+export function verdictOf(request: Body, outcome: Outcome, retriesOn429: boolean): Verdict {
+  if (outcome.isPlain === true) return plainVerdict(request, outcome);
   const { status = 0, text } = outcome;
   const known = text === undefined ? undefined : recognize({ status, text, protocol: request.protocol });
   if (outcome.outcome === 'delivered' && known === undefined) return verdictOfSuccess(request, outcome);
@@ -69,13 +72,20 @@ export function verdictOf(request: Body, outcome: WriteOutcome, retriesOn429: bo
   return { kind: 'retry', attempt: { ...attempt, message }, isKnown };
 }
 
+function plainVerdict(request: Body, outcome: PlainOutcome): Verdict {
+  if (outcome.outcome === 'delivered') return { kind: 'accepted' };
+  if (outcome.outcome === 'retry') return { kind: 'retry', attempt: outcome, isKnown: true };
+  const kind = outcome.cause === 'size' ? 'too-large' : 'rolled-back';
+  return { ...whole(request, outcome.message), kind, isKnown: true };
+}
+
 /** Returns the refusal of a request about which nothing is known but that some sample is at fault. */
 export function unexplained({ samples }: Pick<Body, 'samples'>, detail: string): Refusal {
   return { kind: 'unexplained', detail, stored: 0, missing: Math.min(1, samples), isPartial: false, isKnown: false };
 }
 
 /** Turns a refusal into a retry if the target answers an empty request alike, because then no sample is at fault. */
-export function confirmed(refusal: Refusal, outcome: WriteOutcome, toEmpty: WriteOutcome): Verdict {
+export function confirmed(refusal: Refusal, outcome: Outcome, toEmpty: Outcome): Verdict {
   if (toEmpty.outcome === 'retry' && toEmpty.status === undefined)
     return { kind: 'retry', attempt: toEmpty, isKnown: true };
   if (toEmpty.status !== outcome.status || wordsOf(toEmpty) !== wordsOf(outcome)) return refusal;
@@ -84,7 +94,7 @@ export function confirmed(refusal: Refusal, outcome: WriteOutcome, toEmpty: Writ
 }
 
 /** Words with digits are left out, because they may be a time, a port or the ID of a request. */
-function wordsOf({ text = '' }: WriteOutcome): string {
+function wordsOf({ text = '' }: Outcome): string {
   return String(text.split(' ').filter((word) => !/\d/u.test(word)));
 }
 

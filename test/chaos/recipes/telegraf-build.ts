@@ -1,11 +1,21 @@
 import type { Program } from '@tandem/testing';
 
-/** Telegraf with only the plugins of the manual's recipe. */
+/** Telegraf with only the plugins of the manual's recipes. */
 export const TELEGRAF: Program = {
   binary: 'telegraf',
   goBuild: {
     modules: ['github.com/influxdata/telegraf@v1.37.2'],
     main: { package: 'github.com/influxdata/telegraf/cmd/telegraf' },
-    tags: ['custom', 'inputs.http', 'parsers.prometheus', 'outputs.http', 'serializers.prometheusremotewrite'],
+    tags: [
+      'custom',
+      'inputs.http',
+      'parsers.prometheus',
+      'outputs.http',
+      'serializers.prometheusremotewrite',
+      'inputs.kafka_consumer',
+      'parsers.json',
+      'outputs.file',
+      'serializers.json',
+    ],
   },
 };

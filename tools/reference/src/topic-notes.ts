@@ -48,6 +48,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       record('carried', 'as in samples', '', 'Samples already emitted under another shard, which are not forwarded'),
     ],
     remarks:
+      'Other programs should read [a topic of their own](../samples/kafka-topics.md). ' +
       'Read committed transactions only. In a 2.0 body the replica label may be empty, which readers must treat as ' +
       'absent, like Prometheus does. The header `reason` has one of [these values](json.md#reasons).',
   },

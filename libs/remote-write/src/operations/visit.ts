@@ -18,6 +18,8 @@ export interface SeriesView {
   label(name: Uint8Array): string;
   /** Returns an unsigned 32-bit hash of the values of two labels, without decoding them. */
   hashOf(first: Uint8Array, second: Uint8Array): number;
+  /** Passes each label that has a value, in request order and undecoded. The arguments are valid during the call. */
+  eachLabel(visit: (data: Uint8Array, span: Readonly<LabelSpan>) => void): void;
 }
 
 export interface SampleVisitor {
@@ -84,6 +86,16 @@ class CurrentSeries implements SeriesView {
     const { valueFrom, valueTo } = this.#find(second);
     this.#hasher.hash(firstFrom, firstTo, valueFrom, valueTo);
     return this.#hasher.low >>> 0;
+  }
+
+  eachLabel(visit: (data: Uint8Array, span: Readonly<LabelSpan>) => void): void {
+    const walker = this.#walker;
+    const span = this.#span;
+    const count = walker.labelCount();
+    for (let index = 0; index < count; index++) {
+      walker.readLabel(index, span);
+      if (span.valueFrom < span.valueTo) visit(walker.cursor.data, span);
+    }
   }
 
   /** The result is valid until the next call. */

@@ -21,58 +21,17 @@ export interface KafkaArtifacts {
   readonly lib: string;
 }
 
-/**
- * Returns the broker's jars from `$XDG_CACHE_HOME/tandem/kafka-<version>`, and has Maven download them if they are
- * missing. Concurrent processes download into separate folders, and the first to finish wins.
- *
- * @throws {Error} if Java or Maven is missing, or the download fails
- */
+/** @throws {Error} if Java or Maven is missing, or the download fails */
 export async function kafkaArtifacts(version: KafkaVersion): Promise<KafkaArtifacts> {
-  const java = await findBinary('java');
-  if (java === undefined) throw new Error('cannot run Kafka: no "java" in PATH (17 or newer is needed)');
-  const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'tandem');
-  const lib = join(cache, `kafka-${version}`);
-  if (!existsSync(lib)) await resolve(version, cache, lib);
-  return { version, java, lib };
+  return { version, ...(await mavenArtifacts(`kafka-${version}`, kafkaDependency('kafka_2.13', version))) };
 }
 
-async function resolve(version: KafkaVersion, cache: string, lib: string): Promise<void> {
-  const mvn = await findBinary('mvn');
-  if (mvn === undefined) throw new Error(`cannot get Kafka ${version}: no "mvn" in PATH, and nothing in ${cache}`);
-  await mkdir(cache, { recursive: true });
-  const work = await mkdtemp(join(cache, `.kafka-${version}-`));
-  try {
-    process.stderr.write(`tests: resolving Kafka ${version} with Maven into ${lib}\n`);
-    await writeFile(join(work, 'pom.xml'), pom(version));
-    const { exit, output } = await runToEnd({
-      name: 'mvn',
-      command: mvn,
-      args: ['-B', '-q', '-ntp', COPY_DEPENDENCIES, `-DoutputDirectory=${join(work, 'lib')}`],
-      cwd: work,
-      timeoutMs: RESOLVE_TIMEOUT_MS,
-    });
-    if (exit.code !== 0) throw new Error(`cannot get Kafka ${version}: mvn failed: ${output.slice(-2000)}`);
-    await rename(join(work, 'lib'), lib).catch(async (error: unknown) => {
-      const others = await readdir(lib).catch(() => []);
-      if (others.length === 0) throw error;
-    });
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
-}
-
-/** The POM swaps in `slf4j-simple`, which logs to stderr without a configuration file. */
-function pom(version: KafkaVersion): string {
-  return `<project xmlns="http://maven.apache.org/POM/4.0.0">
-  <modelVersion>4.0.0</modelVersion>
-  <groupId>tandem</groupId>
-  <artifactId>kafka</artifactId>
-  <version>1</version>
-  <packaging>pom</packaging>
-  <dependencies>
+/** It swaps in `slf4j-simple`, which logs to stderr without a configuration file. */
+export function kafkaDependency(artifact: string, version: KafkaVersion): string {
+  return `
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka_2.13</artifactId>
+      <artifactId>${artifact}</artifactId>
       <version>${version}</version>
       <exclusions>
         <exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-reload4j</artifactId></exclusion>
@@ -82,7 +41,57 @@ function pom(version: KafkaVersion): string {
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <version>1.7.36</version>
-    </dependency>
+    </dependency>`;
+}
+
+/**
+ * Returns the files of `dependencies`, which are elements of a POM, from `$XDG_CACHE_HOME/tandem/<name>`, and has Maven
+ * download them if they are missing. Concurrent processes download into separate folders, and the first to finish wins.
+ *
+ * @throws {Error} if Java or Maven is missing, or the download fails
+ */
+export async function mavenArtifacts(name: string, dependencies: string): Promise<Omit<KafkaArtifacts, 'version'>> {
+  const java = await findBinary('java');
+  if (java === undefined) throw new Error(`cannot run ${name}: no "java" in PATH (17 or newer is needed)`);
+  const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'tandem');
+  if (!existsSync(join(cache, name))) await resolve(name, dependencies, cache);
+  return { java, lib: join(cache, name) };
+}
+
+async function resolve(name: string, dependencies: string, cache: string): Promise<void> {
+  const mvn = await findBinary('mvn');
+  if (mvn === undefined) throw new Error(`cannot get ${name}: no "mvn" in PATH, and nothing in ${cache}`);
+  await mkdir(cache, { recursive: true });
+  const work = await mkdtemp(join(cache, `.${name}-`));
+  const lib = join(cache, name);
+  try {
+    process.stderr.write(`tests: resolving ${name} with Maven into ${lib}\n`);
+    await writeFile(join(work, 'pom.xml'), pom(dependencies));
+    const { exit, output } = await runToEnd({
+      name: 'mvn',
+      command: mvn,
+      args: ['-B', '-q', '-ntp', COPY_DEPENDENCIES, `-DoutputDirectory=${join(work, 'lib')}`],
+      cwd: work,
+      timeoutMs: RESOLVE_TIMEOUT_MS,
+    });
+    if (exit.code !== 0) throw new Error(`cannot get ${name}: mvn failed: ${output.slice(-2000)}`);
+    await rename(join(work, 'lib'), lib).catch(async (error: unknown) => {
+      const others = await readdir(lib).catch(() => []);
+      if (others.length === 0) throw error;
+    });
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
+}
+
+function pom(dependencies: string): string {
+  return `<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>tandem</groupId>
+  <artifactId>peer</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <dependencies>${dependencies}
   </dependencies>
 </project>
 `;

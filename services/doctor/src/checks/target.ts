@@ -1,14 +1,26 @@
 import { NoAnswer, within } from '@tandem/admin/deadline';
 import type { Finding } from '@tandem/api/common';
-import { ageLimitOf, likelyPaths, recognize, type TargetConfig, targetSettings, tenancyOf } from '@tandem/forward';
+import {
+  addressOf,
+  ageLimitOf,
+  likelyPaths,
+  openTransport,
+  recognize,
+  type SendOutcome,
+  type TargetConfig,
+  targetSettings,
+  tenancyOf,
+  type TransportContext,
+} from '@tandem/forward';
 import { compress, encode, type Protocol } from '@tandem/remote-write';
-import { RemoteWriteClient, type RemoteWriteClientOptions, type WriteOutcome } from '@tandem/remote-write/client';
 import { describeError } from '@tandem/runtime/errors';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
+import { TOPIC_TROUBLES } from '../findings/topic-troubles.ts';
 import type { Installation } from '../installation.ts';
 import type { Outcome } from './check.ts';
 
-type Failure = Exclude<WriteOutcome, { readonly outcome: 'delivered' }>;
+type Failure = Exclude<SendOutcome, { readonly outcome: 'delivered' }>;
 
 /** The client's own timeout comes first, because its message is the more exact one. */
 const CLOSE_MS = 1000;
@@ -16,28 +28,34 @@ const CLOSE_MS = 1000;
 /** Sends a request without series, with the target's own TLS, proxy and credentials. Never rejects. */
 export async function checkTarget(
   config: TargetConfig,
-  { config: { ingest }, version }: Pick<Installation, 'config' | 'version'>,
+  { config: { ingest, stream }, version }: Pick<Installation, 'config' | 'version'>,
   timeoutMs: number,
 ): Promise<Outcome> {
   const tenant = tenantToName(config, ingest.default_tenant);
   const findings: Finding[] = [];
-  const onFallback = (answer: string): void => {
-    const problem = `The target does not read ${config.compression}, so it gets snappy: ${answer}`;
+  const onFallback = (compression: string, answer: string): void => {
+    const problem = `The target does not read ${compression}, so it gets snappy: ${answer}`;
     findings.push({
       health: 'warning',
       problem,
       remedy: 'Remove the target’s compression, upgrade the store, or let its proxy pass Content-Encoding.',
     });
   };
-  const client = { userAgent: `tandem/${version}`, onFallback };
-  const outcome = await within(timeoutMs + CLOSE_MS, () => probe(config, tenant, client, timeoutMs)).catch(
-    (error: unknown): Failure => ({
-      outcome: 'retry',
-      reason: error instanceof NoAnswer ? 'timeout' : 'credentials',
-      message: describeError(error),
-    }),
+  const context = { userAgent: `tandem/${version}`, logger: NO_LOGGER, logAccess: stream.kafka, onFallback };
+  const outcome = await within(timeoutMs + CLOSE_MS, () => probe(config, tenant, context, timeoutMs)).catch(
+    (error: unknown): Failure => {
+      const message = describeError(error);
+      if (config.kafka !== undefined) return { isPlain: true, outcome: 'retry', reason: 'brokers', message };
+      return { outcome: 'retry', reason: error instanceof NoAnswer ? 'timeout' : 'credentials', message };
+    },
   );
-  const url = String(config.url);
+  const url = addressOf(config);
+  if (outcome.isPlain === true && outcome.outcome !== 'refused') {
+    if (outcome.outcome === 'delivered') return { summary: `${url} exists`, findings };
+    const [cause, remedy] = TOPIC_TROUBLES[outcome.reason];
+    const problem = `The topic can get no samples, because ${cause}: ${outcome.message}`;
+    return { summary: url, findings: [{ health: 'failing', problem, remedy }] };
+  }
   // The limit is no finding, because nothing can be done about it.
   const limit = ageLimitOf(config);
   const note = limit === undefined ? '' : `; ${limit.text}, so a longer outage leaves a gap`;
@@ -60,13 +78,13 @@ function tenantToName(config: TargetConfig, defaultTenant: string): string | und
 async function probe(
   config: TargetConfig,
   tenant: string | undefined,
-  options: Pick<RemoteWriteClientOptions, 'userAgent' | 'onFallback'>,
+  context: TransportContext,
   limitMs: number,
-): Promise<WriteOutcome> {
+): Promise<SendOutcome> {
   const target = targetSettings(config);
-  const timeoutMs = Math.min(limitMs, target.client.timeoutMs ?? Infinity);
-  const client = new RemoteWriteClient({ ...options, ...target.client, timeoutMs });
-  const send = (protocol: Protocol): Promise<WriteOutcome> =>
+  const timeoutMs = Math.min(limitMs, target.transport.timeoutMs ?? Infinity);
+  const client = openTransport({ ...target.transport, timeoutMs }, context);
+  const send = (protocol: Protocol): Promise<SendOutcome> =>
     client.send({ body: compress(encode(protocol, [])), protocol, tenant });
   try {
     const outcome = await send(target.protocol);

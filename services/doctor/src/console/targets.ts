@@ -1,5 +1,6 @@
 import type { Instances } from '@tandem/admin/status/instances';
 import type { RejectRow, Targets } from '@tandem/api/system';
+import { addressOf } from '@tandem/forward';
 
 import type { DoctorConfig } from '../config.ts';
 import { reportedFacts, seriesOf } from '../findings/facts.ts';
@@ -13,7 +14,8 @@ export function describeTargets(
   [instances, lags, rejects]: readonly [Instances, readonly ConsumerLag[], readonly RejectRow[]],
 ): Targets {
   const facts = reportedFacts(config, instances);
-  const judged = config.forward.targets.map(({ name, url }) => {
+  const judged = config.forward.targets.map((store) => {
+    const { name } = store;
     const { flow, findings, isBroken } = targetFlow(facts, name);
     const lagSeconds = Math.max(0, ...lags.flatMap(({ target, seconds }) => (target === name ? seconds : [])));
     const open = rejects.filter(({ target }) => target === name);
@@ -23,7 +25,15 @@ export function describeTargets(
       lastRefusal: newest === undefined ? null : { rejectedAtMs: newest.rejectedAtMs, detail: newest.detail },
     };
     const { health, samplesPerSecond } = flow;
-    const row = { name, url: String(url), health, isBroken, samplesPerSecond, lagSeconds, openRejects: open.length };
+    const row = {
+      name,
+      url: addressOf(store),
+      health,
+      isBroken,
+      samplesPerSecond,
+      lagSeconds,
+      openRejects: open.length,
+    };
     return { row: { ...row, ...answers }, findings };
   });
   const findings = distinct(judged.flatMap((one) => one.findings)).map(withoutLink);

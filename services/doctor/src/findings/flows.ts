@@ -9,6 +9,7 @@ import { type Facts, isRunning, seriesOf, type StreamService } from './facts.ts'
 import { failing } from './finding.ts';
 import { logLasting } from './log-space.ts';
 import { dropFindings, targetFindings, targetNames } from './targets.ts';
+import { TOPIC_TROUBLES } from './topic-troubles.ts';
 
 /** An arrow of the stream, and what is wrong with it. */
 interface JudgedFlow {
@@ -109,10 +110,16 @@ const RETRY_REASONS: ReadonlyMap<string, readonly [string, string]> = new Map([
   ['not-accepted', ['it does not accept the requests', 'Check the target’s URL and credentials.']],
   ['misconfigured', ['it takes no samples at this URL', 'Correct the target’s url, tenant or credentials.']],
   ['credentials', ['its credentials are unavailable', 'Check the target’s secret files or token endpoint.']],
+  ...Object.entries(TOPIC_TROUBLES),
 ]);
 
 /** Waiting does not cure these, so the target is broken from the moment that forward reports one. */
-const BROKEN_REASONS: ReadonlySet<string> = new Set(['misconfigured', 'not-accepted']);
+const BROKEN_REASONS: ReadonlySet<string> = new Set([
+  'misconfigured',
+  'not-accepted',
+  'missing-topic',
+  'not-authorized',
+]);
 
 export function targetFlow(facts: Facts, target: string): JudgedFlow & { readonly isBroken: boolean } {
   const failures = seriesOf(facts.instances, 'tandem_forward_failure', { target });

@@ -141,6 +141,13 @@ const DROPS: ReadonlyMap<string, readonly [string, string]> = new Map([
       '"tandem rejects list" shows the values. Raise the limit or add them to tenant_from.map, and run "tandem rejects retry".',
     ],
   ],
+  [
+    'native-histograms-not-in-format',
+    [
+      'its format has no native histograms',
+      'Use the format remote_write, or set the target’s send_native_histograms to false if it is meant to lack them.',
+    ],
+  ],
   ['too-old', ['they were too old', 'Raise or remove the target’s queue_config.sample_age_limit.']],
   [
     'custom-buckets-on-1.0',

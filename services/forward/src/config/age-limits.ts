@@ -12,7 +12,7 @@ const AMAZON: AgeLimit = { maxAgeMs: 3_600_000, text: 'Amazon takes no samples o
 
 /** Recognises a store by its path, which a signing proxy keeps, or by whom the credentials are for. */
 export function ageLimitOf({ url, azuread }: TargetConfig): AgeLimit | undefined {
-  const address = url.reveal();
+  const address = url?.reveal() ?? '';
   if (/\/streams\/Microsoft-PrometheusMetrics\/|\.ingest\.monitor\.azure\./iu.test(address)) return AZURE;
   if (/\/workspaces\/ws-[^/]+\/api\/v1\/remote_write/u.test(address)) return AMAZON;
   if (azuread !== undefined && !azuread.scope) return AZURE;

@@ -1,6 +1,7 @@
 import { Secret } from '@tandem/runtime/config';
 
 import type { TargetConfig } from './index.ts';
+import type { KafkaConfig } from './kafka.ts';
 
 /** What makes two targets the same one, whatever they are called. The texts hold secrets. */
 export interface Destination {
@@ -15,7 +16,22 @@ export interface Destination {
 const LOOPBACK = /^(?:localhost|127\.[\d.]+|\[::1\])$/u;
 
 export function destinationOf(target: TargetConfig): Destination {
-  const url = new URL(target.url.reveal());
+  const selection = revealed([
+    [target.tenants, target.tenant_header, target.tenant_from, target.tenant_label, target.tenant_ids],
+    [target.write_relabel_configs, target.aggregate],
+  ]);
+  return { selection, ...(target.kafka === undefined ? placeOfUrl(target) : placeOfTopic(target.kafka)) };
+}
+
+/** Says where a target is, without secrets. */
+export function addressOf({ url, kafka }: Pick<TargetConfig, 'url' | 'kafka'>): string {
+  if (kafka === undefined) return String(url);
+  const brokers = kafka.brokers.length === 0 ? 'the log’s brokers' : kafka.brokers.join();
+  return `Kafka topic ${kafka.topic} (${kafka.format}) on ${brokers}`;
+}
+
+function placeOfUrl(target: TargetConfig): Omit<Destination, 'selection'> {
+  const url = new URL(target.url?.reveal() ?? '');
   url.password = '';
   const basic = target.basic_auth;
   const tls = target.tls_config ?? target.tls;
@@ -25,11 +41,14 @@ export function destinationOf(target: TargetConfig): Destination {
       [basic?.username, basic?.username_file, target.authorization, target.bearer_token, target.bearer_token_file],
       [target.oauth2, target.sigv4, target.azuread, tls?.cert, tls?.cert_file],
     ]),
-    selection: revealed([
-      [target.tenants, target.tenant_header, target.tenant_from, target.tenant_label, target.tenant_ids],
-      [target.write_relabel_configs, target.aggregate],
-    ]),
     isLocal: LOOPBACK.test(url.hostname),
+  };
+}
+
+function placeOfTopic({ brokers, topic, format }: KafkaConfig): Omit<Destination, 'selection'> {
+  return {
+    place: JSON.stringify([brokers.toSorted(), topic, format]),
+    isLocal: brokers.some((broker) => LOOPBACK.test(broker.replace(/:\d+$/u, ''))),
   };
 }
 

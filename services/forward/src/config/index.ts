@@ -3,6 +3,7 @@ import { z } from 'zod';
 
 import { httpKeys, httpRules } from '@tandem/runtime/http-config';
 import { aggregateKeys, checkAggregateKeys } from './aggregate.ts';
+import { checkTransportKeys, kafkaSection } from './kafka.ts';
 import { queueSection } from './queue.ts';
 import { relabelConfigs } from '@tandem/remote-write/relabel-config';
 import { startFrom } from './start-from.ts';
@@ -15,9 +16,12 @@ const target = z
       .regex(/^[a-z0-9][a-z0-9_-]{0,62}$/, 'expected lower-case letters, digits, _ and -')
       .default('default')
       .describe('Name in metrics and commands. A target keeps its position if either its name or its URL changes.'),
-    url: secretUrl(['http', 'https']).describe(
-      'Remote-write URL, for example http://victoria:8428/api/v1/write. {tenant} in it stands for the tenant.',
-    ),
+    url: secretUrl(['http', 'https'])
+      .optional()
+      .describe(
+        'Remote-write URL, for example http://victoria:8428/api/v1/write. {tenant} in it stands for the tenant.',
+      ),
+    kafka: kafkaSection.optional(),
     start_from: startFrom,
     protobuf_message: z
       .enum(['prometheus.WriteRequest', 'io.prometheus.write.v2.Request'])
@@ -51,6 +55,7 @@ const target = z
     failed_request_logging: ignored('refused requests are kept, and "tandem rejects show" prints them'),
   })
   .check(...httpRules)
+  .superRefine(checkTransportKeys)
   .superRefine(checkTenantKeys)
   .superRefine(checkAggregateKeys);
 
@@ -59,7 +64,7 @@ export const forwardSection = section({
   targets: z
     .array(target)
     .default([])
-    .describe('Remote-write targets that receive the deduplicated samples.')
+    .describe('Remote-write stores and Kafka topics that receive the deduplicated samples.')
     .refine((targets) => new Set(targets.map(({ name }) => name)).size === targets.length, {
       error: 'expected a different name for each target',
     }),

@@ -8,9 +8,25 @@ import { httpConfigOf } from '@tandem/runtime/http-config';
 import { type AgeLimit, ageLimitOf } from './age-limits.ts';
 import { type Destination, destinationOf } from './destination.ts';
 import type { TargetConfig } from './index.ts';
+import type { KafkaConfig } from './kafka.ts';
 import { type QueueSettings, queueSettings } from './queue.ts';
 import { type Tenancy, tenancyOf, tenantRelabelings } from './tenants.ts';
 import type { AggregateSettings } from '@tandem/aggregates/forms';
+
+export interface TopicSettings {
+  readonly kafka: KafkaConfig;
+  readonly timeoutMs: number;
+  readonly tenantHeader: string;
+  /** The IDs of tenants that readers do not know by their names. */
+  readonly tenantIds: ReadonlyMap<string, string>;
+}
+
+export type TransportSettings =
+  | ({ readonly kind: 'http' } & RemoteWriteClientOptions)
+  | ({ readonly kind: 'kafka' } & TopicSettings);
+
+/** What a request can hold besides float samples. */
+export type Extra = 'histograms' | 'exemplars' | 'metadata';
 
 /** The resolved settings of one target. */
 export interface Target {
@@ -19,7 +35,7 @@ export interface Target {
   readonly destination: Destination;
   /** Its `start_from`. */
   readonly startFrom: string | undefined;
-  readonly client: RemoteWriteClientOptions;
+  readonly transport: TransportSettings;
   readonly protocol: Protocol;
   readonly tenancy: Tenancy;
   readonly relabelingOf: (tenant: string) => Relabeling | undefined;
@@ -31,6 +47,8 @@ export interface Target {
   readonly metadata: { readonly send: boolean; readonly sendIntervalMs: number; readonly maxSamplesPerSend: number };
   readonly sendExemplars: boolean;
   readonly sendNativeHistograms: boolean;
+  /** What the settings ask for, but the target's format has no place for. */
+  readonly unfit: ReadonlySet<Extra>;
   readonly maxRetryAfterMs: number;
   /** How far partitions may get apart in sample time. 0 is no limit. */
   readonly maxLeadMs: number;
@@ -42,18 +60,12 @@ export function targetSettings(config: TargetConfig): Target {
   const { write_relabel_configs: rules, tenant_label: label, aggregate: entries } = config;
   const tenancy = tenancyOf(config);
   const tenants = tenancy.only && [...tenancy.only].sort();
+  const unfit = unfitOf(config);
   return {
     name: config.name,
     destination: destinationOf(config),
     startFrom: config.start_from,
-    client: {
-      url: config.url.reveal(),
-      timeoutMs: config.remote_timeout ?? config.timeout,
-      http: httpConfigOf(config),
-      tenantHeader: config.tenant_header,
-      tenantIds: tenancy.ids,
-      compression: config.compression,
-    },
+    transport: transportOf(config, tenancy),
     protocol: config.protobuf_message === 'prometheus.WriteRequest' ? 'v1' : 'v2',
     tenancy,
     relabelingOf: tenantRelabelings(config, rules),
@@ -65,10 +77,29 @@ export function targetSettings(config: TargetConfig): Target {
     aggregate: entries.length === 0 ? undefined : { entries, intervalMs: config.aggregate_interval, tenants },
     queue: queueSettings(config.queue_config),
     metadata: { send, sendIntervalMs, maxSamplesPerSend },
-    sendExemplars: config.send_exemplars,
-    sendNativeHistograms: config.send_native_histograms,
+    sendExemplars: config.send_exemplars && !unfit.has('exemplars'),
+    sendNativeHistograms: config.send_native_histograms && !unfit.has('histograms'),
+    unfit,
     maxRetryAfterMs: config.max_retry_after,
     maxLeadMs: config.max_lead,
     ageLimit: ageLimitOf(config),
   };
+}
+
+function transportOf(config: TargetConfig, { ids: tenantIds }: Tenancy): TransportSettings {
+  const { url, kafka, tenant_header: tenantHeader, compression } = config;
+  const timeoutMs = config.remote_timeout ?? config.timeout;
+  if (kafka !== undefined)
+    return { kind: 'kafka', kafka, timeoutMs, tenantHeader: tenantHeader ?? 'tenant', tenantIds };
+  const http = httpConfigOf(config);
+  return { kind: 'http', url: url?.reveal() ?? '', timeoutMs, http, tenantHeader, tenantIds, compression };
+}
+
+function unfitOf(config: TargetConfig): ReadonlySet<Extra> {
+  const unfit = new Set<Extra>();
+  if (config.kafka === undefined || config.kafka.format === 'remote_write') return unfit;
+  if (config.send_native_histograms) unfit.add('histograms');
+  if (config.send_exemplars) unfit.add('exemplars');
+  if (config.metadata_config.send) unfit.add('metadata');
+  return unfit;
 }

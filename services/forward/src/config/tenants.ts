@@ -12,7 +12,9 @@ export const tenantKeys = {
     .string()
     .regex(/^[A-Za-z0-9-]+$/u, 'expected the name of a header')
     .optional()
-    .describe('Header that names the tenant of each request, such as X-Scope-OrgID or THANOS-TENANT.'),
+    .describe(
+      'Header that names the tenant of each request, such as X-Scope-OrgID or THANOS-TENANT. For a Kafka topic it defaults to tenant.',
+    ),
   tenant_from: tenantFrom
     .optional()
     .describe('Sends each series to the tenant that one of its labels names, in tenant_header or the URL.'),
@@ -30,7 +32,8 @@ export const tenantKeys = {
 };
 
 type TenantConfig = ConfigOf<z.ZodObject<typeof tenantKeys>> & {
-  readonly url: { reveal(): string };
+  readonly url?: { reveal(): string } | undefined;
+  readonly kafka?: object | undefined;
   readonly headers: object;
   readonly http_headers?: object | undefined;
 };
@@ -43,7 +46,7 @@ export function checkTenantKeys(
   const fixed = Object.keys({ ...config.headers, ...config.http_headers }).map((name) => name.toLowerCase());
   if (fixed.includes(config.tenant_header?.toLowerCase() ?? ''))
     refuse('tenant_header', 'expected a header that headers and http_headers do not set');
-  if (config.url.reveal().split('/')[2]?.includes(TENANT_PLACEHOLDER) === true)
+  if (config.url?.reveal().split('/')[2]?.includes(TENANT_PLACEHOLDER) === true)
     refuse('url', `expected ${TENANT_PLACEHOLDER} in the path or the query, not in the host`);
   if (config.tenant_ids !== undefined && !isInRequest(config) && config.tenant_label === undefined)
     refuse('tenant_ids', `expected tenant_header, tenant_label or ${TENANT_PLACEHOLDER} in the url together with it`);
@@ -79,8 +82,8 @@ export function tenancyOf(config: TenantConfig): Tenancy {
   };
 }
 
-function isInRequest({ tenant_header: header, url }: TenantConfig): boolean {
-  return header !== undefined || url.reveal().includes(TENANT_PLACEHOLDER);
+function isInRequest({ tenant_header: header, url, kafka }: TenantConfig): boolean {
+  return header !== undefined || kafka !== undefined || url?.reveal().includes(TENANT_PLACEHOLDER) === true;
 }
 
 export function isSent({ only }: Tenancy, tenant: string): boolean {

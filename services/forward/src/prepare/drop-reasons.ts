@@ -2,13 +2,20 @@
 export const SAMPLE_DROP_REASONS = [
   'custom-buckets-on-1.0',
   'native-histograms-disabled',
+  'native-histograms-not-in-format',
   'other-tenant',
   'relabeled',
   'too-old',
 ] as const;
 
 /** Why something other than a sample is left out. */
-export const OMISSION_REASONS = ['start-timestamp-on-1.0', 'exemplars-disabled', 'exemplar-without-sample'] as const;
+export const OMISSION_REASONS = [
+  'start-timestamp-on-1.0',
+  'exemplars-disabled',
+  'exemplar-without-sample',
+  'exemplars-not-in-format',
+  'metadata-not-in-format',
+] as const;
 
 export type DropReason = (typeof SAMPLE_DROP_REASONS)[number] | (typeof OMISSION_REASONS)[number];
 

@@ -54,7 +54,10 @@ export interface Unsendable extends Obstacle {
 }
 
 export interface PreparerOptions {
-  readonly target: Pick<Target, 'tenancy' | 'relabelingOf' | 'metadata' | 'sendExemplars' | 'sendNativeHistograms'> & {
+  readonly target: Pick<
+    Target,
+    'tenancy' | 'relabelingOf' | 'metadata' | 'sendExemplars' | 'sendNativeHistograms' | 'unfit'
+  > & {
     readonly queue: Pick<Target['queue'], 'sampleAgeLimitMs'>;
   };
   /** Shared by all partitions of the target. */
@@ -210,6 +213,8 @@ export class Preparer {
     const { block, parts, samples, dropped, families } = draft;
     dropped['exemplar-without-sample'] = draft.pending.exemplars.trim() + this.#takeForgotten();
     const series = block === undefined ? parts : [{ body: block, protocol: to, samples }];
+    if (this.#options.target.unfit.has('metadata'))
+      return { ok: true, bodies: series, dropped: { ...dropped, 'metadata-not-in-format': families.length } };
     return { ok: true, bodies: [...series, ...this.#metadataBodies(families)], dropped };
   }
 
@@ -231,9 +236,11 @@ export class Preparer {
     if (stripped.body !== draft.data) draft.block = undefined;
     draft.data = stripped.body;
     draft.samples -= stripped.histograms;
-    if (this.#options.target.metadata.send) draft.families = stripped.families;
-    draft.dropped['exemplars-disabled'] = stripped.exemplars;
-    draft.dropped['native-histograms-disabled'] = stripped.histograms;
+    const { metadata, unfit } = this.#options.target;
+    if (metadata.send) draft.families = stripped.families;
+    draft.dropped[unfit.has('exemplars') ? 'exemplars-not-in-format' : 'exemplars-disabled'] = stripped.exemplars;
+    const reason = unfit.has('histograms') ? 'native-histograms-not-in-format' : 'native-histograms-disabled';
+    draft.dropped[reason] = stripped.histograms;
     return undefined;
   }
 

@@ -1,10 +1,10 @@
 import { compress, encode } from '@tandem/remote-write';
-import type { WriteOutcome } from '@tandem/remote-write/client';
 import { backoffMs, sleep } from '@tandem/runtime/time';
 
 import type { Target } from '../config/target.ts';
 import type { PartitionObserver, WriteClient } from '../observer.ts';
 import type { Body } from '../prepare/preparer.ts';
+import type { Outcome } from '../transport/transport.ts';
 import { confirmed, type FailedAttempt, type Refusal, unexplained, type Verdict, verdictOf } from '../verdict.ts';
 import { afterFailure, afterProbe, type Content, isStuck, type RequestFailure } from './after-failure.ts';
 import { InterruptedError } from './concurrently.ts';
@@ -17,7 +17,7 @@ import type { TargetLimits } from './target-limits.ts';
 export type Blame = 'data' | 'tenant' | 'slow-tenant' | 'target';
 
 export interface DeliveryOptions {
-  readonly target: Omit<Target, 'client'>;
+  readonly target: Omit<Target, 'transport'>;
   readonly sender: WriteClient;
   readonly limits: TargetLimits;
   readonly rate?: Pick<RateLimit, 'pass'> | undefined;
@@ -130,7 +130,7 @@ export class Delivery {
         }
         const stuck: Setback = { kind: 'stuck', status: reason === 'throttled' ? undefined : status };
         if (reaction === 'divide') return stuck;
-        const blame = proofs > 0 ? 'data' : await this.#blameFor(reason, isStuck(failure) || isSlow);
+        const blame = proofs > 0 ? 'data' : await this.#blameFor(verdict.attempt, isStuck(failure) || isSlow);
         failures++;
         const waitMs = backoffMs(proofs || failures, policy);
         await this.#wait(verdict.attempt, failures, waitMs, blame === 'tenant' && isSlow ? 'slow-tenant' : blame);
@@ -142,7 +142,7 @@ export class Delivery {
     throw new InterruptedError('cannot deliver a request: forwarding has stopped');
   }
 
-  async #verdictOf(request: Body, outcome: WriteOutcome): Promise<Verdict> {
+  async #verdictOf(request: Body, outcome: Outcome): Promise<Verdict> {
     const { target, limits } = this.#options;
     let verdict = verdictOf(request, outcome, target.queue.retriesOn429);
     if (verdict.kind === 'accepted' && request.samples > 0) {
@@ -159,9 +159,9 @@ export class Delivery {
   }
 
   /** @param status the answer's status, if nothing explains it */
-  #answerOf(outcome: WriteOutcome, status: number | undefined): RequestFailure['answer'] {
+  #answerOf(outcome: Outcome, status: number | undefined): RequestFailure['answer'] {
     if (status !== undefined) return this.#options.aside.proven.has(status) ? 'proven' : 'unexplained';
-    if (outcome.outcome !== 'retry' || outcome.status !== undefined) return 'explained';
+    if (outcome.outcome !== 'retry' || outcome.isPlain === true || outcome.status !== undefined) return 'explained';
     return outcome.isUnsent === true ? 'unsent' : 'none';
   }
 
@@ -193,10 +193,10 @@ export class Delivery {
     return passes;
   }
 
-  async #blameFor(reason: FailedAttempt['reason'], isDue: boolean): Promise<Blame> {
+  async #blameFor({ reason, isPlain }: FailedAttempt, isDue: boolean): Promise<Blame> {
     const { lane, limits, aside } = this.#options;
     if (TENANT_REASONS.has(reason)) return 'tenant';
-    if (!isDue || reason === 'network' || lane?.holdsOthers !== true) return 'target';
+    if (!isDue || isPlain === true || reason === 'network' || lane?.holdsOthers !== true) return 'target';
     const takes = async (
       tenant: string | undefined,
       bodies: readonly Body[],
@@ -213,7 +213,7 @@ export class Delivery {
   }
 
   /** A request that is no attempt is a probe, which only helps to interpret the answer to another. */
-  #post({ body, protocol }: Body, tenant: string | undefined, attempt?: number): Promise<WriteOutcome> {
+  #post({ body, protocol }: Body, tenant: string | undefined, attempt?: number): Promise<Outcome> {
     const { sender, observer, abandon: signal } = this.#options;
     if (attempt === undefined) observer.probed();
     return sender.send({ body, protocol, tenant, attempt: attempt ?? 0, signal });

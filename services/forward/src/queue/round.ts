@@ -146,7 +146,7 @@ export class Round {
 }
 
 function leftOutBy(counts: Prepared['dropped']): number {
-  if ((counts['native-histograms-disabled'] ?? 0) > 0) return LEFT_OUT.all;
+  if ((counts['native-histograms-disabled'] ?? counts['native-histograms-not-in-format'] ?? 0) > 0) return LEFT_OUT.all;
   return (counts['custom-buckets-on-1.0'] ?? 0) > 0 ? LEFT_OUT.customBuckets : LEFT_OUT.none;
 }
 

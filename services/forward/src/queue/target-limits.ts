@@ -14,14 +14,14 @@ const RELAX_INTERVAL_MS = 30_000;
 export class TargetLimits {
   /** The latest accepted requests of two tenants, newest first. */
   accepted: { readonly tenant: string | undefined; readonly body: Body; readonly atMs: number }[] = [];
-  readonly #target: Omit<Target, 'client'>;
+  readonly #target: Omit<Target, 'transport'>;
   readonly #logger: Logger;
   readonly #now: () => number;
   #protocol: Protocol;
   #learned: { readonly bytes: number; readonly atMs: number } | undefined;
   #suspected: { readonly bytes: number; readonly atMs: number } | undefined;
 
-  constructor(target: Omit<Target, 'client'>, logger: Logger, now: () => number) {
+  constructor(target: Omit<Target, 'transport'>, logger: Logger, now: () => number) {
     this.#target = target;
     this.#logger = logger;
     this.#now = now;

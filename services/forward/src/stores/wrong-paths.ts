@@ -28,6 +28,7 @@ const PATHS: readonly (readonly [path: RegExp, purpose: string, swallows: boolea
 ];
 
 export function wrongPathOf({ url }: Pick<TargetConfig, 'url'>): WrongPath | undefined {
+  if (url === undefined) return undefined;
   const path = new URL(url.reveal()).pathname.replaceAll(/\/+/gu, '/').replace(/\/$/u, '');
   for (const [pattern, purpose, swallows] of PATHS) {
     const [known] = pattern.exec(path) ?? [];

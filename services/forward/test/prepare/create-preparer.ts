@@ -17,6 +17,7 @@ export function createPreparer(
     metadata: METADATA,
     sendExemplars: true,
     sendNativeHistograms: true,
+    unfit: new Set<never>(),
     ...settings,
   };
   return new Preparer({ target, families, maxDecodedBytes: 1_048_576, now: () => NOW_MS });

@@ -1,5 +1,6 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import type { Arguments } from '@tandem/admin/operation/parameters';
+import { type LogLayout, physicalTopicName, topicName } from '@tandem/log';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { growPartitions, openSamples } from '../layout/change-layout.ts';
@@ -24,6 +25,7 @@ export async function growTopics({ to, timeoutMs }: Arguments<typeof GROW>, host
     const layout = await growPartitions({ ...options, partitions });
     const suffix = layout === undefined ? ' already' : ': running processes restart automatically';
     options.report(`there are ${partitions} partitions${suffix}`);
+    reportNewTopic(options, layout);
   });
 }
 
@@ -37,9 +39,19 @@ export function renewTopics({ isByCluster, timeoutMs }: Arguments<typeof RENEW>,
   const { config } = drivers;
   return withLog(drivers, timeoutMs, async (options) => {
     const unsealedMs = unsealedMsOf(config, (text) => console.error(text));
-    await growPartitions({ ...options, spread: config.stream.spread, isByCluster, unsealedMs });
+    const layout = await growPartitions({ ...options, spread: config.stream.spread, isByCluster, unsealedMs });
     options.report('the list is active: running processes restart automatically');
+    reportNewTopic(options, layout);
   });
+}
+
+/** Each layout has topics of its own, and another program that reads the old one would just get nothing more. */
+function reportNewTopic({ config, report }: LayoutOptions, layout: LogLayout | undefined): void {
+  if (layout === undefined || config.stream.driver !== 'kafka') return;
+  const deduped = topicName(config.stream.kafka.topic_prefix, 'deduped');
+  const before = physicalTopicName(deduped, layout.past.at(-1)?.version ?? 0);
+  report(`a program that reads ${before} must read ${physicalTopicName(deduped, layout.version)} from now on`);
+  report('a Kafka topic in forward.targets keeps its name, and is meant for such programs');
 }
 
 /** Resumes ingestion after `grow` or `renew` was killed. */

@@ -65,8 +65,10 @@ describeWith('appends to a broker that is slow to confirm', () => {
     const random = new Random(testSeed());
     const sometimes = (api: string): boolean => api === 'Produce' && random.chance(0.12);
     proxy.latencyMs = 10;
-    proxy.onRequest = ({ api, hangUp }) => void (sometimes(api) && hangUp());
-    proxy.onResponse = ({ api, hangUp }) => void (sometimes(api) && hangUp());
+    proxy.onRequest = ({ api, hangUp }) => {
+      if (sometimes(api)) hangUp();
+    };
+    proxy.onResponse = proxy.onRequest;
     proxy.errorFor = (api) => (sometimes(api) ? NOT_LEADER : undefined);
     await expectAllOnce(1_048_576, 400_000);
   });

@@ -13,7 +13,7 @@ const NAMES_TENANT = /org|tenant|account|project/iu;
 
 /** Describes the log and the stores, so that two installations can compare theirs. */
 export function destinationsOf(config: TandemConfig): Destinations {
-  return { log: logOf(config), stores: new Map(config.forward.targets.map((one) => [one.name, storeOf(one)])) };
+  return { log: logOf(config), stores: new Map(config.forward.targets.map((one) => [one.name, storeOf(one, config)])) };
 }
 
 /** Instances may reach one Kafka by different addresses, and one folder by different paths and from several containers. */
@@ -25,15 +25,27 @@ function logOf({ stream, storage }: TandemConfig): string {
 }
 
 /** Has all that can send the same samples to another store, tenant or series. A `Secret` is masked. */
-function storeOf(target: TargetConfig): string {
-  const url = new URL(target.url.reveal());
-  const headers = Object.entries(target.headers).filter(([name]) => NAMES_TENANT.test(name));
+function storeOf(target: TargetConfig, config: TandemConfig): string {
   return JSON.stringify([
+    ...(target.kafka === undefined ? placeOfUrl(target) : placeOfTopic(target.kafka, config)),
+    [target.tenant_header, target.tenant_label, target.tenant_ids, target.tenants, target.write_relabel_configs],
+    ...(target.tenant_from === undefined ? [] : [tenancyOf(target).routing?.digest]),
+  ]);
+}
+
+function placeOfUrl(target: TargetConfig): unknown[] {
+  const url = new URL(target.url?.reveal() ?? '');
+  const headers = Object.entries(target.headers).filter(([name]) => NAMES_TENANT.test(name));
+  return [
     [url.host, url.pathname, LOOPBACK.test(url.origin) ? hostname() : ''],
     [...url.searchParams].filter(([name]) => name === 'extra_label' || NAMES_TENANT.test(name)),
     [url.username, target.basic_auth?.username, target.http_headers],
     headers.map(([name, value]) => [name.toLowerCase(), value.reveal()]),
-    [target.tenant_header, target.tenant_label, target.tenant_ids, target.tenants, target.write_relabel_configs],
-    ...(target.tenant_from === undefined ? [] : [tenancyOf(target).routing?.digest]),
-  ]);
+  ];
+}
+
+function placeOfTopic({ brokers, topic }: NonNullable<TargetConfig['kafka']>, config: TandemConfig): unknown[] {
+  const all = brokers.length > 0 ? brokers : config.stream.kafka.brokers;
+  const isLocal = all.some((broker) => LOOPBACK.test(`kafka://${broker}`));
+  return [all.toSorted(), topic, isLocal ? hostname() : ''];
 }

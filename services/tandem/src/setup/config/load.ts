@@ -8,7 +8,7 @@ import { DEFAULT_CONFIG_FILE } from './default-file.ts';
 import { idleSettings } from './idle-settings.ts';
 import { type TandemConfig, tandemSchema } from './schema.ts';
 import { labelTenantWarnings } from './label-tenants.ts';
-import { entryProblems, targetWarnings } from './target-warnings.ts';
+import { entryProblems, targetWarnings, topicProblems } from './target-warnings.ts';
 
 export interface LoadedConfig {
   readonly config: TandemConfig;
@@ -70,7 +70,7 @@ function inspect(sources: ConfigSources, unopenedKey?: string): InspectedConfig 
   if (!outcome.ok) return { loaded: undefined, problems: outcome.problems.map(formatProblem) };
   const { config, file, warnings } = outcome;
   const unreadable = unreadableFiles(config).filter(({ where }) => where !== unopenedKey);
-  const problems = [...unreadable, ...entryProblems(config)].map(formatProblem);
+  const problems = [...unreadable, ...entryProblems(config), ...topicProblems(config)].map(formatProblem);
   const all = [
     ...warnings,
     ...idleSettings(config),

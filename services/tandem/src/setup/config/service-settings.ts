@@ -44,6 +44,7 @@ export function forwardSettings(config: TandemConfig, withRollups = forwardsRoll
       rollups,
       rejects: topicName(stream.kafka.topic_prefix, 'rejects'),
     },
+    logAccess: stream.driver === 'kafka' ? stream.kafka : undefined,
     aggregation: {
       topics: {
         deduped: topicName(stream.kafka.topic_prefix, 'deduped'),

@@ -219,7 +219,7 @@ forward:
     expect(forwardSettings(config).targets).toMatchObject([
       {
         name: 'a',
-        client: {
+        transport: {
           url: 'http://h:1/w',
           timeoutMs: 5000,
           http: { basic_auth: { username: 'u', password_file: SECRET_FILE }, tls_config: { ca_file: SECRET_FILE } },

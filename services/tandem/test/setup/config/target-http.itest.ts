@@ -26,7 +26,7 @@ async function serve(tls?: SecureServerOptions): Promise<ScriptedServer> {
 /** Configures a target and returns a function that makes one attempt. */
 function target(keys: string, url = store.url, options: Partial<RemoteWriteClientOptions> = {}) {
   const { targets } = forwardSettings(configFromText(`forward: { targets: [{ url: "${url}", ${keys} }] }`));
-  const client = new RemoteWriteClient({ url, ...targets[0]?.client, environment: {}, ...options });
+  const client = new RemoteWriteClient({ url, ...targets[0]?.transport, environment: {}, ...options });
   cleanups.push(() => client.close());
   return (tenant?: string) => client.send({ body, protocol: 'v1', tenant });
 }

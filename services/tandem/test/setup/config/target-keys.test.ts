@@ -129,8 +129,8 @@ describe('an entry that is pasted from prometheus.yml', () => {
   });
 
   it('passes the keys of the JWT bearer grant to the client', () => {
-    const oauth2 = targetOf(`oauth2: { ${JWT}, client_certificate_key: k, iss: i, claims: { a: 1 } }`)?.client.http
-      ?.oauth2;
+    const transport = targetOf(`oauth2: { ${JWT}, client_certificate_key: k, iss: i, claims: { a: 1 } }`)?.transport;
+    const oauth2 = transport?.kind === 'http' ? transport.http?.oauth2 : undefined;
     expect(oauth2).toMatchObject({ iss: 'i', claims: new Map([['a', 1]]) });
     expect(oauth2?.client_certificate_key?.reveal()).toBe('k');
   });
