@@ -1,4 +1,3 @@
 export { brokerList, type KafkaAccess } from './kafka-access.ts';
 export { saslSection } from './sasl-section.ts';
-export { tlsOptionsOf } from './tls-options.ts';
 export { tlsSection } from './tls-section.ts';

@@ -10,3 +10,4 @@ export {
   secretSource,
 } from './sources.ts';
 export { type Trouble, troublesOf } from './troubles.ts';
+export { tlsOptionsOf } from './tls-options.ts';

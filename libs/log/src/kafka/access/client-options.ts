@@ -1,5 +1,5 @@
-import { type KafkaAccess, tlsOptionsOf } from '@tandem/runtime/connection-config';
-import { secretSource } from '@tandem/runtime/secret-files';
+import type { KafkaAccess } from '@tandem/runtime/connection-config';
+import { secretSource, tlsOptionsOf } from '@tandem/runtime/secret-files';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { KafkaClientOptions } from '../cluster/open-cluster.ts';

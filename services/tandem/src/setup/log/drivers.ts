@@ -9,8 +9,7 @@ import type { Log, LogLayout, RepartitionedLog } from '@tandem/log';
 import type { Needs } from '@tandem/log/embedded';
 import type { KafkaLog } from '@tandem/log/kafka';
 import type { Secret } from '@tandem/runtime/config';
-import { tlsOptionsOf } from '@tandem/runtime/connection-config';
-import { type SecretSource, secretSource } from '@tandem/runtime/secret-files';
+import { type SecretSource, secretSource, tlsOptionsOf } from '@tandem/runtime/secret-files';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { requireWritable, withActiveLayout } from '@tandem/topics/setup';
 
