@@ -10,7 +10,7 @@ const TIMEOUT_MS = 60_000;
 /** The load is more than a receiver or the machine can take. */
 export class Overloaded extends Error {}
 
-/** Throws unless the request gets a 204. */
+/** Throws unless the request gets a 200 or a 204. */
 export async function post(
   url: string,
   agent: Agent,
@@ -26,7 +26,7 @@ export async function post(
       .end(body);
   });
   const message = await text(response);
-  if (response.statusCode === 204) return;
+  if (response.statusCode === 200 || response.statusCode === 204) return;
   const problem = `${url} answered ${response.statusCode}: ${message.trim()}`;
   throw response.statusCode === 429 || response.statusCode === 503 ? new Overloaded(problem) : new Error(problem);
 }
