@@ -14,6 +14,8 @@ import { lendLogger, type LoggerOwner } from '../threads/shared-telemetry.ts';
 import { Thread } from '../threads/thread.ts';
 import { borrowRoutes, type RequestOwner, type RouteHead, type RouteOwner } from './shared-routes.ts';
 
+/** A quarter of V8's default. What a storm allocates mostly stays, so more room would only add to its peak. */
+const YOUNG_MEGABYTES = 12;
 /** How long a question waits for the thread, before the previous answer takes its place. */
 const PATIENCE_MS = 1000;
 /** A thread that is stuck would send no page, so it counts as dead after this many looks without an answer. */
@@ -63,6 +65,7 @@ export class AlertsThread {
     entry: 'alerts-worker.js',
     failure: 'cannot handle alerts: their thread has ended',
     isVital: () => false,
+    resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MEGABYTES },
   });
   readonly bridge = this.#thread.bridge;
   /** Aborts when it has stopped, or with the error when it has died. */
