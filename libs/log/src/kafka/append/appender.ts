@@ -11,7 +11,7 @@ import { type BrokerConnection, ConnectionLostError } from '../wire/connection.t
 import { asLogError, BrokerError, isTransient } from '../wire/errors.ts';
 import { groupBy } from '../wire/group-by.ts';
 import { decodeProduceResponse, produceRequest } from '../wire/produce.ts';
-import { MAX_BATCH_BYTES, recordBytes } from '../wire/record-batch.ts';
+import { MAX_BATCH_BYTES, recordSizes } from '../wire/record-batch.ts';
 import { type Batch, type BatchAnswer, MAX_IN_FLIGHT, PartitionQueue } from './partition-queue.ts';
 import { PendingAppend } from './pending-append.ts';
 import { ProducerIds } from './producer-ids.ts';
@@ -78,7 +78,7 @@ export class Appender implements RecordAppender {
   async append(records: readonly OutgoingRecord[]): Promise<readonly Position[]> {
     if (this.#closed) throw new LogError('closed', 'cannot append: the log was closed');
     if (records.length === 0) return [];
-    const sizes = records.map(recordBytes);
+    const sizes = recordSizes(records);
     const bytes = sizes.reduce((sum, size) => sum + size, 0);
     this.#checkCapacity(bytes);
     this.#queuedBytes += bytes;

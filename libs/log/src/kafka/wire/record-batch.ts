@@ -47,12 +47,38 @@ interface BatchOrigin extends Producer {
   readonly transactional: boolean;
 }
 
+/** A record whose headers are encoded. */
+interface RecordParts extends Pick<BatchRecord, 'key' | 'value'> {
+  readonly headers: Buffer;
+}
+
+const NO_HEADERS = encodeHeaders();
+
 /** An upper bound on a record's length, attribute, timestamp and offset fields, in bytes. */
 const RECORD_OVERHEAD = 16;
 
 /** Returns an upper bound on a record's encoded size, including headers. */
-export function recordBytes({ key, value, headers }: BatchRecord): number {
-  let bytes = RECORD_OVERHEAD + (key?.length ?? 0) + (value?.length ?? 0) + 10;
+export function recordBytes(record: BatchRecord): number {
+  return bytesWithoutHeaders(record) + headerBytes(record.headers);
+}
+
+/** Returns {@link recordBytes} of each record. Neighbours often share their headers, which are then measured once. */
+export function recordSizes(records: readonly BatchRecord[]): number[] {
+  let headers: BatchRecord['headers'];
+  let bytes = 0;
+  return records.map((record) => {
+    if (record.headers !== headers) bytes = headerBytes(record.headers);
+    headers = record.headers;
+    return bytesWithoutHeaders(record) + bytes;
+  });
+}
+
+function bytesWithoutHeaders({ key, value }: BatchRecord): number {
+  return RECORD_OVERHEAD + (key?.length ?? 0) + (value?.length ?? 0) + 10;
+}
+
+function headerBytes(headers: BatchRecord['headers']): number {
+  let bytes = 0;
   for (const name in headers) bytes += Buffer.byteLength(name) + Buffer.byteLength(headers[name] ?? '') + 6;
   return bytes;
 }
@@ -66,18 +92,20 @@ export function encodeBatch(
   origin: BatchOrigin,
   compression: BatchCompression = 'none',
 ): Buffer {
-  const bound = records.reduce<number>((sum, record) => sum + recordBytes(record), BATCH.records);
+  const bound = recordSizes(records).reduce<number>((sum, size) => sum + size, BATCH.records);
   const bytes = Buffer.allocUnsafe(bound);
   // The broker sets offset, epoch and, with LogAppendTime, the times.
   const firstMs = records[0]?.appendedMs ?? Date.now();
   let maxMs = firstMs;
   let end: number = BATCH.records;
+  let headers = NO_HEADERS;
   for (let i = 0; i < records.length; i++) {
     const record = records[i];
     if (record === undefined) continue;
     const timeMs = record.appendedMs ?? firstMs;
     maxMs = Math.max(maxMs, timeMs);
-    end = writeRecord(bytes, end, record, i, timeMs - firstMs);
+    if (record.headers !== records[i - 1]?.headers) headers = encodeHeaders(record.headers);
+    end = writeRecord(bytes, end, { key: record.key, value: record.value, headers }, i, timeMs - firstMs);
   }
   bytes.writeBigInt64BE(BigInt(firstMs), BATCH.firstTimestamp);
   bytes.writeBigInt64BE(BigInt(maxMs), BATCH.maxTimestamp);
@@ -102,25 +130,27 @@ function withFields(bytes: Buffer, count: number, origin: BatchOrigin, codec: nu
   return bytes;
 }
 
-function writeRecord(bytes: Buffer, at: number, record: BatchRecord, offsetDelta: number, deltaMs: number): number {
-  const headers = Object.entries(record.headers ?? {});
-  let next = writeVarint(bytes, at, varintSize(deltaMs) + bodySize(record, headers, offsetDelta));
+function writeRecord(bytes: Buffer, at: number, record: RecordParts, offsetDelta: number, deltaMs: number): number {
+  const { key, value, headers } = record;
+  // The attributes take one byte.
+  const size = 1 + varintSize(deltaMs) + varintSize(offsetDelta) + bytesSize(key) + bytesSize(value) + headers.length;
+  let next = writeVarint(bytes, at, size);
   bytes[next++] = 0;
   next = writeVarint(bytes, next, deltaMs);
   next = writeVarint(bytes, next, offsetDelta);
-  next = writeBytes(bytes, next, record.key);
-  next = writeBytes(bytes, next, record.value);
-  next = writeVarint(bytes, next, headers.length);
-  for (const [name, value] of headers) next = writeText(bytes, writeText(bytes, next, name), value);
-  return next;
+  next = writeBytes(bytes, next, key);
+  next = writeBytes(bytes, next, value);
+  bytes.set(headers, next);
+  return next + headers.length;
 }
 
-/** Leaves out the timestamp delta. */
-function bodySize(record: BatchRecord, headers: readonly [string, string][], offsetDelta: number): number {
-  // The attributes take one byte.
-  let size = 1 + varintSize(offsetDelta) + bytesSize(record.key) + bytesSize(record.value) + varintSize(headers.length);
-  for (const [name, value] of headers) size += textSize(name) + textSize(value);
-  return size;
+function encodeHeaders(headers: RecordHeaders = {}): Buffer {
+  const entries = Object.entries(headers);
+  const size = entries.reduce((sum, [name, value]) => sum + textSize(name) + textSize(value), 0);
+  const bytes = Buffer.allocUnsafe(varintSize(entries.length) + size);
+  let next = writeVarint(bytes, 0, entries.length);
+  for (const [name, value] of entries) next = writeText(bytes, writeText(bytes, next, name), value);
+  return bytes;
 }
 
 function bytesSize(bytes: Uint8Array | null): number {
