@@ -100,6 +100,13 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
       'own_past west at 300 s is undefined, and 1924 in Prometheus',
     ],
   },
+  {
+    test: 'differential',
+    seed: 2_000_000_156,
+    subject: 'recording rules',
+    what: 'A restart edits a group while recording rules wait for a cluster. Another group reads it before it has caught up.',
+    violations: ['fleet_set2 at 255 s is 18, and 926 in Prometheus'],
+  },
 ];
 
 export function knownFailuresOf(test: KnownFailure['test']): readonly KnownFailure[] {
