@@ -7,6 +7,8 @@
 // - A counter that differs by replica leapt when the elected vmagent died: the rate of `self_queries_total` was 54, not 1.
 //
 // These fail the release check:
+// - If a file is renamed while recording rules wait for a cluster, rules that read each other can get wrong values, or
+//   an alert can be evaluated twice for one time (`differential.chaos.ts`, seeds 2000001040 and 2000001045).
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
 // - After a long outage with an election, a result of a rule that comes and goes can lack one of its stale markers
 //   (`long-outage.property.test.ts`, seed 11259).
