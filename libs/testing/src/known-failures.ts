@@ -9,6 +9,10 @@
 // These fail the release check:
 // - If a file is renamed while recording rules wait for a cluster, rules that read each other can get wrong values, or
 //   an alert can be evaluated twice for one time (`differential.chaos.ts`, seeds 2000001040 and 2000001045).
+// - A standby starts a counter that differs by replica, which then falls (`npm run simulate`, 81000494 and 81000620).
+// - Where a clock is wrong beside another fault, a sample is missing, late or out of order (79000983, 80000332,
+//   81000751, 81001023, 81001210, 81001301 and 81001803).
+// - The marker of a series that has had one sample waits 79 s for a standby that is dead (81001818).
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
 // - After a long outage with an election, a result of a rule that comes and goes can lack one of its stale markers
 //   (`long-outage.property.test.ts`, seed 11259).

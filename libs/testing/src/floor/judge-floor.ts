@@ -77,7 +77,9 @@ function keptIn(series: SeriesRun, { clocksApartMs = 0 }: PairRun): Kept {
     byTime.set(sample.timestampMs, [...(byTime.get(sample.timestampMs) ?? []), sample]);
   const traced = series.stored.map((stored): Traced => {
     const sources = byTime.get(stored.timestampMs)?.filter((sample) => isSame(sample, stored)) ?? [];
-    return { ...stored, source: sources.find(({ isElected }) => isElected) ?? sources[0] };
+    // Replicas send the same sample if its timestamp is its own. A copy that came after it was stored is not its source.
+    const isElectedInTime = ({ isElected, arrivedMs }: Delivered): boolean => isElected && arrivedMs <= stored.storedMs;
+    return { ...stored, source: sources.find(isElectedInTime) ?? sources[0] };
   });
   const forwarded = series.delivered.filter(({ isElected }) => isElected);
   return {

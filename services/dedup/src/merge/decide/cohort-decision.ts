@@ -49,7 +49,7 @@ export class CohortDecision {
   #contestedMs = -Infinity;
   /** Whether the elected replica's next scrape has waited as long as it may. */
   #isDue = false;
-  /** The elected replica's scrapes up to this time would make counters fall or leap. */
+  /** The elected replica's scrapes up to this time would make counters fall. */
   #unfitMs = -Infinity;
 
   constructor(session: Session, key: number, cohort: Cohort, neighbours: Neighbours) {
@@ -317,12 +317,13 @@ export class CohortDecision {
     // Counters that differ by replica leap at an election in any case, once the new replica sends them.
     const isSinceElection = (later: Scrape): boolean =>
       later.kind !== 'end' && later.arrivedMs >= view.situation.electedAtMs && later.samples >= scrape.samples;
-    const isRefused = verdict === 'differs' && (isFill || copies.get(replica)?.some(isSinceElection) !== true);
+    const isOwed = scrape.kind === 'end' || copies.get(replica)?.some(isSinceElection) === true;
+    const isRefused = verdict === 'differs' && (isFill || !isOwed);
     if (isRefused && isFill) this.#refused.set(replica, Infinity);
     if (verdict === 'behind') this.#leftOut += scrape.samples;
     if (verdict === 'behind' || isRefused) {
       if (isFill) return undefined;
-      this.#unfitMs = scrape.timeMs;
+      if (verdict === 'behind') this.#unfitMs = scrape.timeMs;
       // If the source went on, an elected replica whose clock is ahead would be behind it for good.
       this.#refused.set(emitted.source, Infinity);
       return undefined;

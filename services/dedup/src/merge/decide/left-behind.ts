@@ -5,7 +5,7 @@ import type { Emitted, OutputView } from '../output-view.ts';
 import type { Cohort } from '../sent/cohorts.ts';
 import type { Part } from '../sent/part.ts';
 import type { Piece } from '../sent/piece.ts';
-import { isBacklog, progressOf } from '../situation.ts';
+import { dueMs, isBacklog, progressOf } from '../situation.ts';
 import { DELIVERY_MS } from '../waits.ts';
 
 /** Series that get a stale marker at the time of one scrape, each with a piece that has its labels. */
@@ -46,7 +46,9 @@ export function leftBehind(key: number, cohort: Cohort, emitted: Emitted, view: 
     if (!behind.has(row) || next === undefined || next.timeMs > lastMs) continue;
     const isEnded = isStale && timeMs <= next.timeMs + intervalMs;
     const isAbandoned = source === situation.elected && view.sourceOf(row) !== source;
-    const isWhole = heardAtMs >= next.arrivedMs + QUEUES_APART_MS;
+    // After a pause, the queue with the rest of the scrape can be the last to resume.
+    const isCutOff = next.kind === 'data' && next.timeMs === lastMs && heardAtMs > dueMs(next.arrivedMs, intervalMs);
+    const isWhole = heardAtMs >= next.arrivedMs + QUEUES_APART_MS && !isCutOff;
     if (!isWhole || !(isEnded || isAbandoned)) continue;
     ends.set(next.timeMs, (ends.get(next.timeMs) ?? new Map<number, Piece>()).set(row, piece));
   }

@@ -127,8 +127,8 @@ export class CohortWriter {
     const dueUntilMs = new Map<number, number>();
     let isHolding = false;
     for (const { sent, row, timestampMs, isStale } of held) {
-      // A tracker has dropped the markers that it sent as a standby, and one can lie far ahead of its series.
-      if (isStale && sent.arrivedMs < situation.electedAtMs) continue;
+      // A tracker has dropped what it sent as a standby, so that goes only with a later sample of its series.
+      if (sent.arrivedMs < situation.electedAtMs) continue;
       if (hasWaited(sent.arrivedMs, isStale, emitted, situation)) dueUntilMs.set(row, timestampMs);
       else isHolding = true;
     }
