@@ -10,7 +10,7 @@ interface Borne {
   readonly cluster: string;
   readonly sinceMs: number;
   upAtMs: number;
-  /** When it last shared a request with a cluster, or with series that have no name. */
+  /** When its `up` last shared a request with that of a cluster, or with series that have no name. */
   mixedAtMs: number;
 }
 
@@ -61,8 +61,9 @@ export class DoubtfulNames {
 
   #note(tenant: string, { cluster, hasUp }: SentName, nowMs: number): Borne | undefined {
     const id = clusterIdOf(tenant, cluster);
+    // An exporter's series can have the name of any cluster, as Tandem's own metrics do.
+    if (!hasUp || cluster === '') return undefined;
     const known = this.#borne.get(id);
-    if (!hasUp || cluster === '') return known;
     if (known === undefined && this.#borne.size >= MAX_NAMES) return undefined;
     const borne = known ?? { tenant, cluster, sinceMs: nowMs, upAtMs: nowMs, mixedAtMs: -Infinity };
     borne.upAtMs = nowMs;

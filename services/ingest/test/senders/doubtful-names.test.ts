@@ -31,7 +31,7 @@ test.each<[string, readonly string[], Partial<DeclaredNames>, readonly string[]]
   ['clusters with requests of their own', ['prod!', 'edge!'], {}, []],
   ['an exporter with the label', ['prod!,cache'], {}, []],
   ['a target with the label', ['prod!,db!'], {}, ['db mixed', 'prod mixed']],
-  ['one whose up is in another request', ['prod!', 'db!', 'prod,db'], {}, ['db mixed', 'prod mixed']],
+  ['an exporter with the name of another cluster', ['prod!,edge', 'edge!'], {}, []],
   ['one of a sender without a name', [',db!'], {}, ['db mixed']],
   ['a declared label', ['prod!,db!'], { labels: ['db'] }, []],
   ['a list of clusters', ['prod!,db!', 'db!'], { clusters: ['prod'] }, []],
