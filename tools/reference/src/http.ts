@@ -124,7 +124,7 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     by: 'alerts',
     answer:
       'Returns 200 with `silenceID`, 400, 404 ' +
-      'or 422 like Alertmanager, and 503 for an unknown ID while the log is unavailable. ' +
+      'or 422 like Alertmanager. While the log is unavailable, an unknown ID gets 400. ' +
       'A silence that holds only on this instance so far also has `warning`.',
   },
   {
@@ -139,7 +139,7 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     by: 'alerts',
     answer:
       'Expires the silence and returns 200, even if it has already expired. ' +
-      'Returns 503 for an unknown ID while the log is unavailable.',
+      'Returns 500 for an unknown ID while the log is unavailable.',
   },
   {
     method: 'GET',

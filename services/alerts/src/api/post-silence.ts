@@ -75,7 +75,8 @@ function toResponse(outcome: SetSilenceOutcome, backend: ApiBackend): HttpRespon
     case 'not-found':
       return messageResponse(404, 'silence not found');
     case 'log-unavailable':
-      return messageResponse(503, outcome.error);
+      // The OpenAPI spec has no 5xx for this request, and generated clients drop the text of a status that it lacks.
+      return messageResponse(400, `cannot set the silence: ${outcome.error}, try again`);
   }
 }
 

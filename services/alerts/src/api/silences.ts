@@ -85,7 +85,8 @@ export const deleteSilence: Operation = async ({ id }, { backend }) => {
     case 'not-found':
       return emptyResponse(404);
     case 'log-unavailable':
-      return messageResponse(503, 'cannot expire the silence: the log is unavailable');
+      // The OpenAPI spec has no 503, so generated clients would drop its text.
+      return messageResponse(500, 'cannot expire the silence: the log is unavailable');
   }
 };
 

@@ -183,17 +183,17 @@ describe('silences', () => {
     await expect(new Api().send('GET', '/silence/%zz')).resolves.toMatchObject({ status: 400 });
   });
 
-  test('cannot be set or expired during a log outage, and the 503 says why', async () => {
+  test('cannot be set or expired during a log outage, and every client is told why', async () => {
     const api = new Api();
     const id = '3c1e7d4a-5a0b-4a44-8a4e-000000000000';
     api.backend.addSilence(silenceOf(id, [[matcher('a', 'b')]]));
     api.backend.logUnavailable = true;
     const set = await api.send('POST', '/silences', { body: JSON.stringify(WANTED) });
-    expect(set).toMatchObject({ status: 503, body: '"the log is unavailable"\n' });
-    expect((await api.send('DELETE', `/silence/${id}`)).status).toBe(503);
+    expect(set).toMatchObject({ status: 400, body: '"cannot set the silence: the log is unavailable, try again"\n' });
+    expect((await api.send('DELETE', `/silence/${id}`)).status).toBe(500);
     expect(await api.read(`/silence/${id}`)).toMatchObject({ status: { state: 'active' } });
     const headers = { 'user-agent': 'Go-http-client/1.1', accept: 'application/json' };
-    expect((await api.send('DELETE', `/silence/${id}`, { headers })).status).toBe(503);
+    expect((await api.send('DELETE', `/silence/${id}`, { headers })).status).toBe(500);
   });
 
   test('with several matcher sets cause a 500 that names them', async () => {
