@@ -3,7 +3,7 @@ import type { RecordReader } from '@tandem/log';
 import { HEADER } from '@tandem/records';
 import { SecretUrl } from '@tandem/runtime/config';
 import { describeError } from '@tandem/runtime/errors';
-import { HttpClient, Redactor } from '@tandem/runtime/http-client';
+import { HttpClient, oneLine, Redactor } from '@tandem/runtime/http-client';
 
 import { Cached } from './cached.ts';
 import type { ClientConfig, ClientContext } from './context.ts';
@@ -76,7 +76,8 @@ function sender({
     const { status, text } = await client
       .request({ url, method, headers, body: body && JSON.stringify(body), redirects: 'resend', ...limits })
       .catch((error: unknown) => fail(describeError(error)));
-    if (status === 401 || status === 403 || (status >= 300 && status < 400)) fail(`it answered ${status}`);
+    if (status === 403) fail(`it answered 403 (${oneLine(redactor.redact(text))})`);
+    if (status === 401 || (status >= 300 && status < 400)) fail(`it answered ${status}`);
     return { status, text: status === 200 ? text : redactor.redact(text) };
   };
 }

@@ -60,7 +60,7 @@ export const RENDER = {
 
 const ALERTS = `an alert’s name, or matchers such as 'alertname="Down",job="node"'`;
 
-export const UNACK = { alerts: takes.text('<alerts>', ALERTS) };
+export const UNACK = { alerts: takes.text('<alert>', ALERTS) };
 export const TAKEN = { alerts: takes.text('[alerts]', ALERTS) };
 export const ACK = {
   ...UNACK,
