@@ -17,6 +17,7 @@ export {
   type IntakeSettings,
   isEndedBySender,
   isResolved,
+  lacksStart,
   type PostedAlert,
   mergeOrReplace,
   acceptAlert,

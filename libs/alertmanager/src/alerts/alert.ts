@@ -30,6 +30,11 @@ export function isEndedBySender(alert: Alert): boolean {
   return isResolved(alert, alert.updatedAtMs);
 }
 
+/** An alert that is posted with only an end gets that as its start too, which then moves with each post. */
+export function lacksStart({ startsAtMs, endsAtMs }: Pick<Alert, 'startsAtMs' | 'endsAtMs'>): boolean {
+  return startsAtMs === endsAtMs;
+}
+
 /** An alert as posted to the API. Times are Unix ms. */
 export interface PostedAlert {
   readonly labels: LabelSet;

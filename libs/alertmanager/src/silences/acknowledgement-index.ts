@@ -33,14 +33,14 @@ export class AcknowledgementIndex {
   }
 
   /** Returns those that hold for an alert. There are several if people took it on different instances at once. */
-  of(fingerprint: string, alert: Pick<Alert, 'startsAtMs'>, nowMs: number): readonly Acknowledgement[] {
+  of(fingerprint: string, alert: Pick<Alert, 'startsAtMs' | 'endsAtMs'>, nowMs: number): readonly Acknowledgement[] {
     const holds = (one: Acknowledgement): boolean =>
       silenceState(one.silence, nowMs) === 'active' && !hasBegunAnew(one, alert);
     return this.#byFingerprint.get(fingerprint)?.filter(holds) ?? NONE;
   }
 
   /** Returns the last end among those of the alert's earlier episodes in Unix ms, or 0 if there are none. */
-  earlierEndMs(fingerprint: string, alert: Pick<Alert, 'startsAtMs'>): number {
+  earlierEndMs(fingerprint: string, alert: Pick<Alert, 'startsAtMs' | 'endsAtMs'>): number {
     const earlier = this.#byFingerprint.get(fingerprint)?.filter((one) => hasBegunAnew(one, alert)) ?? NONE;
     return earlier.reduce((lastMs, { silence }) => Math.max(lastMs, silence.endsAtMs), 0);
   }

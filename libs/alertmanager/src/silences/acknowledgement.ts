@@ -1,5 +1,5 @@
 // An acknowledgement is stored as a silence of one alert's labels, so that Alertmanager and its clients understand it.
-import type { Alert } from '../alerts/alert.ts';
+import { type Alert, lacksStart } from '../alerts/alert.ts';
 import { fingerprint as fingerprintOf } from '../labels/label-set.ts';
 import type { RequestedSilence, Silence } from './silence.ts';
 
@@ -50,6 +50,11 @@ export function acknowledgementOf(silence: Silence): Acknowledgement | undefined
 }
 
 /** An alert's start only moves back while it fires, so a later one belongs to a later episode. */
-export function hasBegunAnew({ alertStartsAtMs }: Acknowledgement, { startsAtMs }: Pick<Alert, 'startsAtMs'>): boolean {
-  return startsAtMs > alertStartsAtMs;
+export function hasBegunAnew(
+  { alertStartsAtMs, silence }: Acknowledgement,
+  alert: Pick<Alert, 'startsAtMs' | 'endsAtMs'>,
+): boolean {
+  // If both starts only stand for an end, the sender has merely repeated the alert.
+  if (lacksStart(alert) && alertStartsAtMs > silence.startsAtMs) return false;
+  return alert.startsAtMs > alertStartsAtMs;
 }

@@ -14,7 +14,6 @@ import { measuredNotificationLog } from '../nflog/notification-log.ts';
 import { withLogTimeout } from '../time/log-timeout.ts';
 import { sharedAbortController } from '../time/shared-abort.ts';
 import { serviceBackend } from './api-backend.ts';
-import { endAcknowledgements } from './end-acknowledgements.ts';
 import { registerGauges } from './gauges.ts';
 import { createIntake, type Intake } from './intake.ts';
 import { type AlertsOptions, type AlertsService, DEFAULT_HEARTBEAT_MS } from './options.ts';
@@ -235,14 +234,14 @@ class Alerts implements AlertsService {
   }
 
   async #repairLog(): Promise<void> {
-    const { state, room, writer, silences } = this.#stores;
+    const { state, room, writer, silences, acknowledgementEnds } = this.#stores;
     if (this.#isLoaded) {
       state.collectEarly(room.crowding(), this.clock.now());
       const changes = state.repairLog(this.clock.now());
       this.#dispatcher?.updateTimers(changes);
     }
     if (state.outbox.size > 0) await writer.flush();
-    if (this.#isLoaded) await Promise.all([silences.share(), endAcknowledgements(this.#stores)]);
+    if (this.#isLoaded) await Promise.all([silences.share(), acknowledgementEnds.expire()]);
   }
 
   async #collectAlerts(): Promise<void> {

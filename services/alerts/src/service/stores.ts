@@ -19,6 +19,7 @@ import { AlertsRoom, RULES_SOURCE } from '../state/alerts-room.ts';
 import { AlertsState } from '../state/alerts-state.ts';
 import { AlertsWriter } from '../state/alerts-writer.ts';
 import { ReadBackCodec } from '../state/read-back-codec.ts';
+import { AcknowledgementEnds } from './acknowledgement-ends.ts';
 import { type AlertsOptions, DEFAULT_HEARTBEAT_MS } from './options.ts';
 import { Saver } from './saver.ts';
 
@@ -42,6 +43,7 @@ export interface Stores {
   readonly silences: SilenceTopic;
   readonly nflog: NotificationTopic;
   readonly recorder: EpisodeRecorder;
+  readonly acknowledgementEnds: AcknowledgementEnds;
   readonly savers: Readonly<Record<SnapshotFile, Saver>>;
 }
 
@@ -151,7 +153,6 @@ export function createStores(
     silences: silences.table,
     alertOf: (fingerprint) => state.alerts.get(fingerprint),
   });
-  state.onReceived = (...version) => recorder.received(...version);
   state.onForgotten = (fingerprint) => {
     room.release(fingerprint);
     recorder.forget(fingerprint);
@@ -206,6 +207,12 @@ export function createStores(
     },
   });
 
+  const acknowledgementEnds = new AcknowledgementEnds({ clock, silences, state, hearing });
+  state.onReceived = (...version) => {
+    recorder.received(...version);
+    acknowledgementEnds.received(...version);
+  };
+
   return {
     clock,
     supervisor,
@@ -218,6 +225,7 @@ export function createStores(
     silences,
     nflog,
     recorder,
+    acknowledgementEnds,
     savers,
   };
 }

@@ -12,7 +12,7 @@ interface Posts {
   ownEndsAtMs: number;
   /** Whether a flush has left its expiry untold, because its only peer was silent. */
   isEndUntold: boolean;
-  /** When this episode was first posted, if it follows such an expiry. */
+  /** When this episode was first posted, if it follows such an expiry or an acknowledged episode. */
   beganAgainAtMs: number | undefined;
 }
 
@@ -52,6 +52,11 @@ export class AlertSenders {
     const posts = this.#postsOf(fingerprint);
     posts.lifetimeMs = Math.max(isSameEpisode ? posts.lifetimeMs : 0, endsAtMs - updatedAtMs);
     if (!isSameEpisode && posts.isEndUntold) posts.beganAgainAtMs = updatedAtMs;
+  }
+
+  /** Notes that a post is to page, even if receivers were not told of the end before it. */
+  beganAgain(fingerprint: string, { updatedAtMs }: Alert): void {
+    this.#postsOf(fingerprint).beganAgainAtMs = updatedAtMs;
   }
 
   /** Notes whether a flush has left the alert's expiry untold for a peer's silence. */

@@ -29,6 +29,15 @@ class Story {
     void this.instances[0]?.post({ labels, startsAtMs: at(start), endsAtMs: at(end) });
   }
 
+  async endAndBegin(time: number, pod: string, start: number): Promise<void> {
+    await this.world.time.runUntil(at(time));
+    const labels = { alertname: 'Full', pod };
+    void this.instances[0]?.post(
+      { labels, startsAtMs: at(start), endsAtMs: at(time - 0.2) },
+      { labels, startsAtMs: at(time - 0.1), endsAtMs: at(900) },
+    );
+  }
+
   /** Takes all alerts, on another instance than that which got them. */
   async acknowledge(time: number, end = 900): Promise<void> {
     await this.world.time.runUntil(at(time));
@@ -116,6 +125,31 @@ describe.each([
     expect(story.states).toEqual(['expired']);
   });
 
+  it('ends if one request has the end and a new start', async () => {
+    const story = await taken();
+    await story.endAndBegin(13.2, 'db', 1);
+    expect(await story.told(30)).toEqual(['db firing', 'db firing']);
+    expect(story.states).toEqual(['expired']);
+  });
+
+  it('ends with an alert whose start lay ahead', async () => {
+    const story = new Story(names, { mode });
+    await story.post(1, 'db', 900, 900);
+    await story.acknowledge(10);
+    await story.post(20, 'db', 20, 20);
+    await story.post(30, 'db', 300, 300);
+    expect(await story.told(40)).toEqual(['db firing', 'db resolved', 'db firing']);
+  });
+
+  it('holds while a script repeats an alert with only an end, which is then its start too', async () => {
+    const story = new Story(names, { mode });
+    await story.post(1, 'db', 61, 61);
+    await story.acknowledge(10);
+    for (const time of [20, 40]) await story.post(time, 'db', time + 60, time + 60);
+    expect(await story.told(110)).toEqual(['db firing', 'db resolved']);
+    expect(story.states).toEqual(['expired']);
+  });
+
   it('keeps a receiver that has not been told out of it', async () => {
     const story = new Story(names, { mode });
     await story.post(1, 'db', 1);
@@ -136,4 +170,12 @@ it('an acknowledgement outlasts an expiry that Tandem slept through', async () =
   await story.post(70, 'db', 1);
   expect(await story.told(100)).toEqual(['db firing']);
   expect(story.states).toEqual(['active']);
+});
+
+it('an acknowledged alert pages at the next tick if one request has its end and a new start', async () => {
+  const story = new Story(['a']);
+  await story.post(1, 'db', 1);
+  await story.acknowledge(10);
+  await story.endAndBegin(13.2, 'db', 1);
+  expect(await story.told(18)).toEqual(['db firing', 'db firing']);
 });
