@@ -19,6 +19,9 @@ export interface Entry {
 export const MAX_ENTRIES_A_DAY = 50;
 const DAY_MS = 86_400_000;
 
+/** Each instance gives its own time to a post that has no start, and a script may post to one after the other. */
+const SAME_POST_MS = 3000;
+
 const NUMBERS_OF_ENTRY = 5;
 const ENTRY_BYTES = 8 * (NUMBERS_OF_ENTRY + 1);
 const ALERT_BYTES = 350;
@@ -79,7 +82,7 @@ export class AlertHistory {
       this.#splice(before + 1, 0, { startsAtMs, lastStartsAtMs: startsAtMs, endsAtMs, seenAtMs, count: 1, facts });
       return;
     }
-    const isFurther = startsAtMs > old.lastStartsAtMs && startsAtMs >= lastKnownMs(old);
+    const isFurther = startsAtMs > old.lastStartsAtMs && !continues(old, record);
     const isLatest = seenAtMs >= old.seenAtMs || isFarAhead(old.seenAtMs, appendedAtMs);
     this.#splice(index, 1, {
       startsAtMs: Math.min(old.startsAtMs, startsAtMs),
@@ -107,12 +110,14 @@ export class AlertHistory {
    *
    * @param before the last entry that does not start later than the record
    */
-  #indexOf({ startsAtMs, endsAtMs, seenAtMs }: Episode, before: number): number | undefined {
+  #indexOf(record: Episode, before: number): number | undefined {
+    const { startsAtMs, endsAtMs, seenAtMs } = record;
     const earlier = this.at(before);
-    if (earlier !== undefined && (startsAtMs <= earlier.lastStartsAtMs || startsAtMs < lastKnownMs(earlier))) {
+    if (earlier !== undefined && (startsAtMs <= earlier.lastStartsAtMs || continues(earlier, record))) {
       return before;
     }
-    if ((this.at(before + 1)?.startsAtMs ?? Infinity) < (endsAtMs ?? seenAtMs)) return before + 1;
+    const later = this.at(before + 1);
+    if (later !== undefined && continues({ endsAtMs: endsAtMs ?? NaN, seenAtMs }, later)) return before + 1;
     const firstOfDayMs = this.at(before + 1 - MAX_ENTRIES_A_DAY)?.startsAtMs ?? NaN;
     return Math.floor(firstOfDayMs / DAY_MS) === Math.floor(startsAtMs / DAY_MS) ? before : undefined;
   }
@@ -134,4 +139,14 @@ export class AlertHistory {
 /** Returns an entry's end, or else the last time at which it was seen to fire. */
 export function lastKnownMs({ endsAtMs, seenAtMs }: Entry): number {
   return Number.isNaN(endsAtMs) ? seenAtMs : endsAtMs;
+}
+
+/** Checks whether something that starts later belongs to the same episode as an earlier entry or record. */
+function continues(
+  earlier: Pick<Entry, 'endsAtMs' | 'seenAtMs'>,
+  { startsAtMs, seenAtMs }: Pick<Entry, 'startsAtMs' | 'seenAtMs'>,
+): boolean {
+  if (!Number.isNaN(earlier.endsAtMs)) return startsAtMs < earlier.endsAtMs;
+  // An instance never gives a start that lies ahead.
+  return startsAtMs < earlier.seenAtMs + (startsAtMs <= seenAtMs ? SAME_POST_MS : 0);
 }

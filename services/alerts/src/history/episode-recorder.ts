@@ -3,6 +3,8 @@ import {
   type FlushedAlert,
   isEndedBySender,
   isFarAhead,
+  isResolved,
+  lacksStart,
   type Silence,
   type SilenceTable,
   type Suppression,
@@ -59,8 +61,10 @@ export class EpisodeRecorder {
 
   /** Notes that an alert was posted here or read from the log. */
   received(fingerprint: string, before: Alert | undefined, alert: Alert): void {
-    if (before !== undefined && before.startsAtMs < alert.startsAtMs) {
-      this.#note(fingerprint, { ...before, endsAtMs: Math.min(before.endsAtMs, alert.updatedAtMs) }, true, []);
+    if (before !== undefined && isNextEpisode(before, alert)) {
+      const startsAtMs = this.#startOf(fingerprint, before);
+      const endsAtMs = Math.min(before.endsAtMs, alert.updatedAtMs);
+      this.#note(fingerprint, { ...before, startsAtMs, endsAtMs }, true, []);
     }
     this.#note(fingerprint, alert, isEndedBySender(alert), []);
   }
@@ -102,9 +106,17 @@ export class EpisodeRecorder {
       .map(({ silence, comment }) => fact('acknowledged', silence.createdBy, comment));
   }
 
+  /** An episode whose sender gives no start begins with its first post. */
+  #startOf(fingerprint: string, alert: Alert): number {
+    if (!lacksStart(alert)) return alert.startsAtMs;
+    const last = this.#written.get(fingerprint);
+    const isOfLast = last !== undefined && (last.endsAtMs === null || alert.updatedAtMs <= last.seenAtMs);
+    return Math.min(alert.startsAtMs, isOfLast ? last.startsAtMs : alert.updatedAtMs);
+  }
+
   #note(fingerprint: string, alert: Alert, hasEnded: boolean, facts: readonly EpisodeFact[]): void {
     const nowMs = this.#options.clock.now();
-    const startsAtMs = Math.floor(alert.startsAtMs);
+    const startsAtMs = Math.floor(this.#startOf(fingerprint, alert));
     const endsAtMs = hasEnded ? Math.floor(alert.endsAtMs) : null;
     // A script may report at every check that an alert is over which has never begun.
     if (endsAtMs === startsAtMs) return;
@@ -127,6 +139,12 @@ export class EpisodeRecorder {
       this.#written.set(fingerprint, { startsAtMs, endsAtMs, seenAtMs, atMs: same?.atMs ?? nowMs, factKeys });
     else if (same !== undefined) this.#written.set(fingerprint, { ...same, factKeys });
   }
+}
+
+function isNextEpisode(before: Alert, alert: Alert): boolean {
+  return lacksStart(alert)
+    ? isResolved(before, alert.updatedAtMs) && before.endsAtMs < alert.endsAtMs
+    : before.startsAtMs < alert.startsAtMs;
 }
 
 function fact(kind: string, who: string, comment = ''): EpisodeFact {

@@ -109,6 +109,19 @@ describe.each([[['a']], [['a', 'b', 'c']]])('the history of %j', (names) => {
     expect(await story.history(90)).toEqual(['Full 4.., told team']);
   });
 
+  it('begins an episode at its first post if a script posts only an end, which is then its start too', async () => {
+    const story = new Story(names);
+    for (const time of [5, 15, 25]) await story.post(time, time + 60, time + 60);
+    await story.post(30, 30, 30);
+    await story.post(70, 100, 100);
+    await story.post(150, 900, 900);
+    expect(await story.history(180)).toEqual([
+      'Full 5..30, told team',
+      'Full 70..100, told team',
+      'Full 150.., told team',
+    ]);
+  });
+
   it('does not end an episode that expires while Tandem is down', async () => {
     const story = new Story(names);
     await story.post(5, 5, 65);
@@ -121,4 +134,15 @@ it('repetitions and reminders write nothing', async () => {
   const story = new Story(['a']);
   for (let time = 1; time < 300; time += 10) await story.post(time, 1, time + 100);
   expect(story.records).toBe(2);
+});
+
+it.each([[[0, 2]], [[2, 0]]])('two instances that stamp one post at %j ms record one episode', async (starts) => {
+  const index = new EpisodeIndex({ maxBytes: Infinity, onEvicted: () => undefined });
+  for (const startsAtMs of starts.map((ms) => START_MS + ms)) {
+    const times = { startsAtMs, endsAtMs: null, seenAtMs: startsAtMs };
+    index.add('1', { labels: { alertname: 'Full' }, summary: '', ...times, facts: [] }, startsAtMs);
+  }
+  const query = { matchers: [], sinceMs: 0, untilMs: Infinity, limit: 10 };
+  const { episodes } = await searchEpisodes({ names: index.names(), hasAlert: () => true }, query);
+  expect(episodes).toMatchObject([{ state: 'firing', count: 1 }]);
 });
