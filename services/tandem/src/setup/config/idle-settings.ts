@@ -3,8 +3,10 @@ import type { ConfigProblem } from '@tandem/runtime/config';
 import { usesTls } from './redis-tls.ts';
 import type { TandemConfig } from './schema.ts';
 
+type Case = readonly [isIdle: boolean, where: string, needs: string];
+
 /** Warns of settings that do nothing until another one switches them on. */
-export function idleSettings({ storage, stream, lease, rollup }: TandemConfig): readonly ConfigProblem[] {
+export function idleSettings({ storage, stream, lease, rollup, forward }: TandemConfig): readonly ConfigProblem[] {
   const { kafka } = stream;
   const { redis } = lease;
   const hasRedis = redis.url !== undefined || redis.sentinels.length + redis.cluster_nodes.length > 0;
@@ -15,7 +17,7 @@ export function idleSettings({ storage, stream, lease, rollup }: TandemConfig): 
     rule_namespace_selector: namespaces,
     kubeconfig_file: kubeconfig,
   } = rollup.kubernetes;
-  const cases: readonly (readonly [isIdle: boolean, where: string, needs: string])[] = [
+  const cases: readonly Case[] = [
     [stream.driver === 'embedded' && kafka.brokers.length > 0, 'stream.kafka.brokers', 'stream.driver: kafka'],
     [stream.driver === 'kafka' && storage.max_size !== undefined, 'storage.max_size', 'stream.driver: embedded'],
     [stream.driver === 'kafka' && storage.when_full !== undefined, 'storage.when_full', 'stream.driver: embedded'],
@@ -27,6 +29,15 @@ export function idleSettings({ storage, stream, lease, rollup }: TandemConfig): 
       'rollup.kubernetes',
       'rollup.kubernetes.rule_selector',
     ],
+    ...forward.targets.flatMap(({ kafka: topic }, index): Case[] => {
+      if (topic === undefined) return [];
+      const { tls, sasl } = topic;
+      const at = `forward.targets[${index}].kafka`;
+      return [
+        [hasIdleTls(tls), `${at}.tls`, `${at}.tls.enabled: true`],
+        [sasl.mechanism === undefined && sasl.username !== undefined, `${at}.sasl`, `${at}.sasl.mechanism`],
+      ];
+    }),
   ];
   return cases
     .filter(([isIdle]) => isIdle)

@@ -22,6 +22,8 @@ function inspected(text: string, argv: readonly string[] = []): Record<'problems
 }
 
 const target = (more: string): string => `forward:\n  targets:\n    - name: a\n      url: http://a/\n      ${more}\n`;
+const topic = (keys: string): string =>
+  `forward: { targets: [{ name: a, kafka: { topic: a, brokers: ["a:9092"], ${keys} } }] }`;
 const alertmanager = (keys: string): string => `rollup: { alerting: { alertmanagers: [{ ${keys} }] } }`;
 
 describe('an ordinary mistake in tandem.yaml', () => {
@@ -64,6 +66,8 @@ describe('an ordinary mistake in tandem.yaml', () => {
     ['stream: { kafka: { brokers: ["a:9092"] } }', 'has no effect without "stream.driver: kafka"'],
     ['lease: { redis: { url: "redis://a" } }', 'has no effect without "lease.driver: redis"'],
     ['stream: { kafka: { tls: { ca_file: tandem.yaml } } }', 'without "stream.kafka.tls.enabled: true"'],
+    [topic('tls: { ca_file: tandem.yaml }'), 'without "forward.targets[0].kafka.tls.enabled: true"'],
+    [topic('sasl: { username: a, password: b }'), 'without "forward.targets[0].kafka.sasl.mechanism"'],
   ])('%j starts, with a warning', (text, expected) => {
     expect(inspected(text)).toEqual({ problems: '', warnings: expect.stringContaining(expected) });
   });
