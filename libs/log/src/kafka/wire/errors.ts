@@ -128,6 +128,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^(?:UNABLE_TO_|DEPTH_ZERO|SELF_SIGNED)/u, 'a private authority needs ca_file'],
   [/^ERR_SSL_\w*(?:BAD_CERTIFICATE|CERTIFICATE_REQUIRED)/u, 'the broker wants a cert_file that it trusts'],
   [/ Closed connection$/u, 'if this lasts, check whether the listener needs TLS or SASL'],
+  [/ current SASL state$/u, 'if this lasts, the listener has no SASL: remove sasl, or choose another port'],
 ];
 
 function adviceOn({ code = '', message }: NodeJS.ErrnoException): string {

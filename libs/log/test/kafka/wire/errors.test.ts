@@ -64,6 +64,7 @@ test.each([
   ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'unable to verify the first certificate', 'ca_file'],
   ['ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE', 'sslv3 alert bad certificate', 'cert_file'],
   [undefined, 'Closed connection', 'TLS or SASL'],
+  [undefined, 'Request is not valid given the current SASL state', 'listener has no SASL'],
 ])('the error %s "%s" points to %s', (code, text, setting) => {
   expect(asLogError(Object.assign(new Error(text), { code }), 'connect').message).toContain(setting);
 });
