@@ -13,9 +13,11 @@ export async function oldSamplesWarning(
   target: string,
   oldestMs: number,
 ): Promise<string | undefined> {
-  const limit = context.settings.targets.find(({ name }) => name === target)?.ageLimit;
+  const settings = context.settings.targets.find(({ name }) => name === target);
+  const limit = settings?.ageLimit;
   if (limit !== undefined && context.now() - oldestMs > limit.maxAgeMs)
     return `target "${target}" will not store the oldest of these samples: ${limit.text}`;
+  if (settings?.transport.kind === 'kafka') return undefined;
   if (context.now() - oldestMs > APPENDABLE_MS)
     return `target "${target}" may refuse samples that are over an hour old: ${REMEDY}`;
   if (await wasForwardedAfter(context, target, oldestMs))

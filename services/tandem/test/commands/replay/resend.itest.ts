@@ -167,6 +167,14 @@ describe('a replay', () => {
     expect((await run()).warnings).toEqual([expect.stringContaining('no samples older than 20 minutes')]);
   });
 
+  test('does not warn that a Kafka topic may refuse old samples', async () => {
+    targetKeys = 'kafka: { topic: metrics, brokers: ["kafka.invalid:9092"] }';
+    await scrape(4);
+    const at = context();
+    const request = { target: targetFlag(at.settings, 'store'), fromMs: T0, toMs: nowMs, rangeText: 'all' };
+    expect((await planReplay(at, { ...request, maxFutureMs: MINUTE })).warnings).toEqual([]);
+  });
+
   test('warns about recent samples only if the target has had newer ones', async () => {
     await scrape(2);
     expect((await run()).warnings).toEqual([]);
