@@ -119,6 +119,7 @@ const BROKEN_REASONS: ReadonlySet<string> = new Set([
   'not-accepted',
   'missing-topic',
   'not-authorized',
+  'unfit-topic',
 ]);
 
 export function targetFlow(facts: Facts, target: string): JudgedFlow & { readonly isBroken: boolean } {

@@ -12,4 +12,8 @@ export const TOPIC_TROUBLES: Readonly<Record<TopicTrouble, readonly [string, str
     'its schema cannot be registered',
     'Check that the registry runs, and the target’s kafka.schema_registry.',
   ],
+  'unfit-topic': [
+    'its topic does not take such records',
+    'Give the topic cleanup.policy=delete, and check that it allows the target’s kafka.format and kafka.compression.',
+  ],
 };

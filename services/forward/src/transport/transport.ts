@@ -6,7 +6,7 @@ export interface Request extends WriteRequest {
 }
 
 /** Why a Kafka topic takes nothing. */
-export type TopicTrouble = 'brokers' | 'missing-topic' | 'not-authorized' | 'schema-registry';
+export type TopicTrouble = 'brokers' | 'missing-topic' | 'not-authorized' | 'schema-registry' | 'unfit-topic';
 
 /** An outcome that needs no interpretation, unlike a store's status and words. */
 export type PlainOutcome = { readonly isPlain: true; readonly status?: undefined; readonly text?: undefined } & (

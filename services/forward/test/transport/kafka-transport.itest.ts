@@ -101,6 +101,14 @@ describeWith('a Kafka topic as a target', () => {
     expect(await stored()).toHaveLength(2);
   });
 
+  test('does not blame the brokers when a compacted topic refuses records without a key', async () => {
+    await log.createTopics([{ name: topic, partitions: 1, policy: 'compact', maxRecordBytes: 1_048_576 }]);
+    expect(await open({ format: 'remote_write' }).send(UP)).toMatchObject({
+      outcome: 'retry',
+      reason: 'unfit-topic',
+    });
+  });
+
   test('names a refused login without its password', async () => {
     await create();
     const proxy = await proxied();

@@ -30,6 +30,13 @@ interface Opened {
 /** Further requests stay as they are, which is small, while the records in flight have this many bytes. */
 const MAX_BYTES_IN_FLIGHT = 32 * 1_048_576;
 
+/** Kafka's errors for records that a topic's settings rule out, such as those without a key in a compacted topic. */
+const UNFIT_TOPIC: ReadonlySet<unknown> = new Set([
+  'INVALID_RECORD',
+  'UNSUPPORTED_COMPRESSION_TYPE',
+  'UNSUPPORTED_FOR_MESSAGE_FORMAT',
+]);
+
 /** Writes requests to a Kafka topic, in one of the formats. */
 export class KafkaTransport implements Transport {
   readonly #settings: TopicSettings;
@@ -125,7 +132,9 @@ export class KafkaTransport implements Transport {
 
 function troubleOf(error: unknown): TopicTrouble {
   if (error instanceof RegistryError) return 'schema-registry';
-  const reason = error instanceof LogError ? error.reason : undefined;
+  if (!(error instanceof LogError)) return 'brokers';
+  const { reason, cause } = error;
+  if (cause instanceof Error && 'type' in cause && UNFIT_TOPIC.has(cause.type)) return 'unfit-topic';
   if (reason === 'unknown-topic') return 'missing-topic';
   return reason === 'misconfigured' ? 'not-authorized' : 'brokers';
 }
