@@ -1,34 +1,56 @@
 import { readFileSync } from 'node:fs';
 
+import { withTimeout } from '@tandem/runtime/time';
 import avro from 'avsc';
 
 import type { Encoder, Format } from './format.ts';
 import { sampleEncoder, type SeriesKey, type ValueWriter } from './sample-records.ts';
-import type { SchemaRegistry } from './schema-registry.ts';
+import { MissingSchemaError, type SchemaRegistry } from './schema-registry.ts';
 
 /** Confluent's framing: a zero, and the schema's ID in four bytes. */
 const FRAME_BYTES = 5;
 /** The frame, the time, the value and the flag, and the lengths of the name and the map. */
 const FIXED_BYTES = 48;
+const ASK_EVERY_MS = 60_000;
+/** How long records wait for the registry to confirm an ID. */
+const PATIENCE_MS = 1000;
 
 const utf8 = new TextDecoder();
 
-/** Avro records behind the ID that the registry has for their schema. It is asked until it has answered once. */
+/**
+ * Avro records behind the ID that the registry has for their schema. A registry can lose its data, so it is asked again
+ * now and then. The last ID stays in use unless the registry says that it lacks the schema.
+ */
 export function avroFormat(registry: Pick<SchemaRegistry, 'idOf'>): Format {
   const schema = JSON.parse(
     readFileSync(new URL('../../../assets/sample.avsc', import.meta.url), 'utf8'),
   ) as avro.Schema;
-  let asked: Promise<Encoder> | undefined;
+  const type = avro.Type.forSchema(schema);
+  let known: Encoder | undefined;
+  let current: Promise<Encoder> | undefined;
+  let askedAt = -Infinity;
   const ask = async (): Promise<Encoder> => {
     try {
-      const id = await registry.idOf(JSON.stringify(schema));
-      return sampleEncoder(avroWriter(avro.Type.forSchema(schema), id));
+      known = sampleEncoder(avroWriter(type, await registry.idOf(JSON.stringify(schema))));
     } catch (error) {
-      asked = undefined;
-      throw error;
+      if (known === undefined || error instanceof MissingSchemaError) {
+        known = undefined;
+        current = undefined;
+        throw error;
+      }
     }
+    current = Promise.resolve(known);
+    return known;
   };
-  return { encoder: () => (asked ??= ask()) };
+  return {
+    encoder() {
+      if (current !== undefined && performance.now() - askedAt < ASK_EVERY_MS) return current;
+      askedAt = performance.now();
+      const last = known;
+      current = last === undefined ? ask() : withTimeout(ask(), PATIENCE_MS, () => last);
+      return current;
+    },
+  };
 }
 
 function avroWriter(type: avro.Type, id: number): ValueWriter {

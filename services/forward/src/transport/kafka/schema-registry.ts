@@ -7,6 +7,8 @@ import type { RegistryConfig } from '../../config/kafka.ts';
 
 const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json';
 const MAX_ID = 0x7fff_ffff;
+/** A registry's own 404 has a code such as 40401, unlike that of a proxy in front of it. */
+const NOT_FOUND = /"error_code"\s*:\s*404\d\d/u;
 
 /** What to do about a status. */
 const ADVICE: Readonly<Record<number, string>> = {
@@ -17,7 +19,12 @@ const ADVICE: Readonly<Record<number, string>> = {
 };
 
 export class RegistryError extends Error {
-  override readonly name = 'RegistryError';
+  override readonly name: string = 'RegistryError';
+}
+
+/** The registry has said that the subject lacks the schema, and has not taken it. */
+export class MissingSchemaError extends RegistryError {
+  override readonly name = 'MissingSchemaError';
 }
 
 /** One subject in a registry with Confluent's API. */
@@ -51,16 +58,26 @@ export class SchemaRegistry {
    */
   async idOf(schema: string): Promise<number> {
     const known = await this.#post('', schema);
-    const response = known.status === 404 ? await this.#post('/versions', schema) : known;
+    if (known.status !== 404) return this.#idFrom(known);
+    try {
+      return this.#idFrom(await this.#post('/versions', schema));
+    } catch (error) {
+      throw error instanceof RegistryError && NOT_FOUND.test(known.text)
+        ? new MissingSchemaError(error.message)
+        : error;
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#http.close();
+  }
+
+  #idFrom(response: HttpResponse): number {
     const id = response.status === 200 ? idIn(response.text) : undefined;
     if (id !== undefined) return id;
     const advice = ADVICE[response.status === 200 ? 404 : response.status];
     const answer = `it answered ${response.status}: ${oneLine(this.#redactor.redact(response.text))}`;
     throw this.#failure(advice === undefined ? answer : `${answer} (${advice})`);
-  }
-
-  close(): Promise<void> {
-    return this.#http.close();
   }
 
   async #post(suffix: string, schema: string): Promise<HttpResponse> {
