@@ -1,5 +1,5 @@
 // promtool runs every group at the same interval. These rules make it compute what groups with longer ones would.
-import { type Group, INTERVAL, type Rule, timingOfGroup } from './rules.ts';
+import { type Group, INTERVAL, LOOKBACK, type Rule, timingOfGroup } from './rules.ts';
 
 /**
  * A slower rule gets results only at its own evaluations, which is what ranges read. A second rule holds those in
@@ -7,17 +7,28 @@ import { type Group, INTERVAL, type Rule, timingOfGroup } from './rules.ts';
  */
 export function withOwnIntervals(groups: readonly Group[]): readonly Group[] {
   const slower = groups.filter((group) => timingOfGroup(group).interval > INTERVAL);
-  const held = new Set(slower.flatMap(({ rules }) => rules.flatMap(({ record }) => record ?? [])));
+  const intervals = new Map(
+    slower.flatMap((group) => group.rules.map(({ record }) => [record, timingOfGroup(group).interval] as const)),
+  );
   const readingHeld = (rule: Rule): Rule => ({
     ...rule,
-    // The results of `or` have each set of labels once, whatever their names.
-    expr: rule.expr.replaceAll(/\b\w+\b(?!\[)/gu, (name) => (held.has(name) ? `(${name} or held_${name})` : name)),
+    expr: rule.expr.replaceAll(/\b\w+\b(?!\[)/gu, (name) => {
+      const interval = intervals.get(name);
+      return interval === undefined ? name : withHeld(name, interval);
+    }),
   });
   return groups.map((group) => {
     const rules = group.rules.map(readingHeld);
     const { interval } = timingOfGroup(group);
     return { ...group, rules: slower.includes(group) ? rules.flatMap((rule) => atInterval(rule, interval)) : rules };
   });
+}
+
+/** A held sample is newer than the result that it stands for, and must not outlast that result's lookback. */
+function withHeld(name: string, interval: number): string {
+  const evaluatedAt = `floor(timestamp(held_${name}) / ${interval}) * ${interval}`;
+  // The results of `or` have each set of labels once, whatever their names.
+  return `(${name} or (held_${name} and ${evaluatedAt} > time() - ${LOOKBACK}))`;
 }
 
 function atInterval(rule: Rule, seconds: number): readonly Rule[] {

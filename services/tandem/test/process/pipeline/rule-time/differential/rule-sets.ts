@@ -11,11 +11,8 @@ export const SENT_AND_RECORDED = 'both';
 const GROUPS = 3;
 const RULES_PER_GROUP = 3;
 const INTERVALS = [INTERVAL, INTERVAL, 2 * INTERVAL, 4 * INTERVAL];
-/**
- * The last one is beyond the lookback, so that an instant selector in a group without an offset finds nothing. No two
- * differ by just under five minutes: the series that the oracle holds between evaluations would outlast the real ones.
- */
-const QUERY_OFFSETS = [0, 0, 0, 15, 30, 120, 330];
+/** The last one is beyond the lookback, so that an instant selector in a group without an offset finds nothing. */
+const QUERY_OFFSETS = [0, 0, 0, 15, 45, 120, 330];
 
 /** The place of a rule. Times are seconds. */
 interface Slot {
