@@ -123,14 +123,13 @@ export class RuleGraph {
     const sources = this.#sourcesOf(selector, reader);
     if (sources.length === 0) return;
     const metric = metricOf(selector);
+    // `/federate` serves recorded series anyway, so a selector of raw series for it need not move their rules.
+    if (metric === undefined && reader.rule.record === '') return;
     // The replicas may have alerting rules of their own. A selector of alerts is therefore never inlined.
     const readsAlerts = sources.some(({ rule }) => rule.alerting !== undefined);
     const fromStream = metric === undefined || readsAlerts;
     const isInstant = selector.rangeMs === undefined && (selector.offsetMs ?? 0) === 0;
-    // `/federate` serves recorded series anyway, so a selector of raw series for it need not move their rules.
-    const isOnlyRaw = metric === undefined && reader.rule.record === '';
-    const fromHistory =
-      !isOnlyRaw && (fromStream || !isInstant || !sources.every((source) => this.#canInline(source, reader)));
+    const fromHistory = fromStream || !isInstant || !sources.every((source) => this.#canInline(source, reader));
     this.#readings.set(selector, { sources, fromHistory, fromStream });
     if (!fromHistory) {
       const added = sources.reduce((sum, source) => sum + 1 + this.#inlinedInto(source), 0);

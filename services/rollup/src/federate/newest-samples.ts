@@ -3,6 +3,7 @@ import { type FloatHistogram, fromMessage } from '@tandem/prometheus/histogram';
 import { type Fingerprint, isFarAhead, type Label } from '@tandem/prometheus/series';
 import { FingerprintMap, labelValue, sortedLabels } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
+import { FEDERATED_KIND, HEADER } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 import { entryOf } from '@tandem/runtime/maps';
 import { type MemoryAccount, MemoryBudget } from '@tandem/runtime/memory';
@@ -78,7 +79,7 @@ export class NewestSamples {
   /** Returns a series' newest sample, unless it is a stale marker or older than the lookback. */
   valueOf(
     series: CachedSeries,
-  ): (CachedSample & { readonly value: Exclude<CachedSample['value'], 'stale'> }) | undefined {
+  ): (Pick<CachedSample, 'timeMs'> & { readonly value: Exclude<CachedSample['value'], 'stale'> }) | undefined {
     const nowMs = this.#options.now();
     const sample = series.at(nowMs);
     if (sample === undefined || sample.timeMs < nowMs - this.#options.lookbackMs) return undefined;
@@ -88,9 +89,10 @@ export class NewestSamples {
 
   addRecord(record: LogRecord): void {
     const { maxDecodedBytes, observer } = this.#options;
+    const isRaw = record.headers[HEADER.kind] === FEDERATED_KIND && !(HEADER.withheld in record.headers);
     let refused = 0;
     const problem = readBody(record, maxDecodedBytes, ({ tenant }) =>
-      this.#readerInto(this.#tenantOf(tenant), () => refused++),
+      this.#readerInto(this.#tenantOf(tenant), isRaw, () => refused++),
     );
     this.#account.hold(this.#size * SERIES_BYTES, 0);
     if (refused > 0) observer.refused(refused);
@@ -162,7 +164,7 @@ export class NewestSamples {
     return entryOf(this.#tenants, tenant, empty);
   }
 
-  #readerInto(tenant: TenantSeries, refuse: () => void): SampleReader {
+  #readerInto(tenant: TenantSeries, isRaw: boolean, refuse: () => void): SampleReader {
     const { now, observer } = this.#options;
     const nowMs = now();
     const oldestMs = nowMs - this.#options.lookbackMs;
@@ -177,7 +179,7 @@ export class NewestSamples {
       if (series === undefined) isFull ||= this.#size >= capacity && !this.#makeRoomFor(tenant);
       if (!isFull) series ??= this.#open(tenant, fingerprint, newLabels);
       if (series === undefined) refuse();
-      else series.add(timeMs, value, nowMs);
+      else if (!isRaw || !series.isRecordedAfter(oldestMs, nowMs)) series.add({ timeMs, value, isRaw }, nowMs);
     };
     return {
       series: (high, low, labels) => {
@@ -221,6 +223,8 @@ interface CachedSample {
   /** Unix ms. */
   readonly timeMs: number;
   readonly value: number | FloatHistogram | 'stale';
+  /** Whether it is from `rollup.federate.match`, and not a rule's result. */
+  readonly isRaw: boolean;
 }
 
 const NONE: readonly CachedSample[] = [];
@@ -234,7 +238,7 @@ export class CachedSeries {
   /** The labels sorted by name, without the metric name. */
   readonly labels: readonly Label[];
   /** It is changed in place, so that a new sample leaves no garbage. */
-  #newest: { timeMs: number; value: CachedSample['value'] } | undefined;
+  #newest: { -readonly [Field in keyof CachedSample]: CachedSample[Field] } | undefined;
   /** Future samples, oldest first. */
   #future = NONE;
 
@@ -248,16 +252,23 @@ export class CachedSeries {
     return (this.#future.at(-1) ?? this.at(nowMs))?.timeMs ?? -Infinity;
   }
 
-  /** Adds a sample, but ignores it unless it is newer than the current one. */
-  add(timeMs: number, value: CachedSample['value'], nowMs: number): void {
+  /** Whether a rule's result is newer than a time, and has not ended. It hides a sent series with the same labels. */
+  isRecordedAfter(oldestMs: number, nowMs: number): boolean {
+    const newest = this.at(nowMs);
+    return newest !== undefined && !newest.isRaw && newest.value !== 'stale' && newest.timeMs > oldestMs;
+  }
+
+  /** Adds a sample, but ignores it unless it is newer than the current one, or a result in place of a raw one. */
+  add({ timeMs, value, isRaw }: CachedSample, nowMs: number): void {
     const newestMs = this.at(nowMs)?.timeMs ?? -Infinity;
     if (timeMs > nowMs) {
       const others = this.#future.filter((sample) => sample.timeMs !== timeMs);
-      this.#future = [...others, { timeMs, value }].sort((a, b) => a.timeMs - b.timeMs);
-    } else if (this.#newest === undefined) this.#newest = { timeMs, value };
-    else if (timeMs > newestMs) {
+      this.#future = [...others, { timeMs, value, isRaw }].sort((a, b) => a.timeMs - b.timeMs);
+    } else if (this.#newest === undefined) this.#newest = { timeMs, value, isRaw };
+    else if (timeMs > newestMs || (this.#newest.isRaw && !isRaw && timeMs === newestMs)) {
       this.#newest.timeMs = timeMs;
       this.#newest.value = value;
+      this.#newest.isRaw = isRaw;
     }
   }
 

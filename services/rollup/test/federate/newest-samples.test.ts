@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { LogRecord } from '@tandem/log';
+import { FEDERATED_KIND, HEADER } from '@tandem/records';
 
 import { NewestSamples } from '../../src/federate/newest-samples.ts';
 import { bodyRecord } from '../body-record.ts';
@@ -63,4 +64,35 @@ test('an eviction works in steps, and reaches every series', async () => {
   expect(samples.size).toBeGreaterThan(0);
   await evicting;
   expect(samples.size).toBe(0);
+});
+
+test('a recorded series counts instead of a sent one with its labels, while it goes on', () => {
+  let nowMs = 0;
+  const samples = new NewestSamples({
+    lookbackMs: LOOKBACK_MS,
+    maxSeries: 1,
+    maxDecodedBytes: 1 << 20,
+    now: () => nowMs,
+    observer: { refused: () => undefined, unreadable: () => undefined },
+  });
+  const sent = { [HEADER.kind]: FEDERATED_KIND };
+  const withheld = { ...sent, [HEADER.withheld]: '1' };
+  const served = (timeMs: number, value: number | 'stale', more: LogRecord['headers'] = {}): unknown => {
+    nowMs = timeMs;
+    const place = { topic: 'rollups', partition: 0, receivedAtMs: timeMs };
+    const record = bodyRecord([seriesOf({ __name__: 'x' }, [[timeMs, value]])], place);
+    const headers = { ...record.headers, ...more };
+    samples.addRecord({ offset: 0, timestampMs: timeMs, key: record.key, value: record.value, headers });
+    const [series] = samples.of('anonymous').get('x') ?? [];
+    return series && samples.valueOf(series)?.value;
+  };
+  expect(served(1000, 1, sent)).toBe(1);
+  expect(served(1000, 2)).toBe(2);
+  expect(served(2000, 3, sent)).toBe(2);
+  expect(served(3000, 'stale', sent)).toBe(2);
+  expect(served(4000, 4, withheld)).toBe(4);
+  expect(served(5000, 'stale')).toBeUndefined();
+  expect(served(6000, 5, sent)).toBe(5);
+  expect(served(7000, 6)).toBe(6);
+  expect(served(7000 + LOOKBACK_MS, 7, sent)).toBe(7);
 });

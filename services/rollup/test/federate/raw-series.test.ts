@@ -45,7 +45,7 @@ describe('raw series for /federate', () => {
     expect(select(LIMIT + 1)).toEqual({ ok: false, problem: 'exceeded limit of 2 with 3 series' });
   });
 
-  test('leave out recorded series, so that the rules stay where they are', () => {
+  test('include sent series of a recorded name, and leave the rules where they are', () => {
     const sum = groupOf('sum by (job) (up)');
     const rules = { ...sum, file: 'rules', limit: 0, rules: sum.rules.map((rule) => ({ ...rule, record: 'up:sum' })) };
     const plan = (...groups: readonly RuleGroup[]) => planGroups(groups, { maxWindowMs: 600_000 }).groups;
@@ -57,7 +57,7 @@ describe('raw series for /federate', () => {
       const labels = Object.entries({ __name__: metric, job: 'node' }).map(([name, value]) => ({ name, value }));
       return source.open(id, id, labels) !== UNSELECTED;
     };
-    expect(['up', 'up:sum'].map(isSelected)).toEqual([true, false]);
+    expect(['up', 'up:sum'].map(isSelected)).toEqual([true, true]);
   });
 
   test('are not forwarded', () => {
