@@ -12,13 +12,16 @@ import {
   SnapshotDecoder,
 } from '@tandem/rules/snapshots';
 import { groupBy } from '@tandem/runtime/maps';
-import { FEW_ALERTS_BYTES, type MemoryBudget } from '@tandem/runtime/memory';
+import { FEW_ALERTS_BYTES, type MemoryAccount, type MemoryBudget } from '@tandem/runtime/memory';
 
 import { AnnouncedAlerts, type NewHomes, type Place, type Stored } from './announced-alerts.ts';
 import { fitRules } from './fit-snapshot.ts';
 import { isOverdue, isPunctual, Pace } from './pace.ts';
 import type { NotifierSettings } from './settings.ts';
 import { Summaries } from './summaries.ts';
+
+/** The heap that a group's lane takes without any alert. */
+const LANE_BYTES = 1000;
 
 interface AlertBoardOptions {
   readonly settings: () => NotifierSettings;
@@ -32,6 +35,8 @@ interface AlertBoardOptions {
   readonly missed: (alerts: number) => void;
   /** Without one, memory has no limit. */
   readonly budget?: Pick<MemoryBudget, 'limitBytes' | 'fullBytes'> | undefined;
+  /** Counts the lanes, which cannot give way. Their alerts count where they are evaluated. */
+  readonly account?: Pick<MemoryAccount, 'hold'> | undefined;
   /** Alerts of a rule are left out for lack of memory. */
   readonly leftOut?: (rule: string, snapshot: Snapshot) => void;
 }
@@ -109,6 +114,7 @@ export class AlertBoard {
     const { settings, isConfigured } = this.#options;
     const startedAtMs = (this.#startedAtMs = Math.min(this.#startedAtMs, nowMs));
     const { outage_tolerance: toleranceMs, silent_cluster: silence } = settings().alerting;
+    let laneCount = 0;
     let removed: ReadonlyMap<string, readonly AnnouncedAlerts[]> | undefined;
     for (const [id, lanes] of this.#groups) {
       for (const [cluster, group] of lanes) {
@@ -128,7 +134,9 @@ export class AlertBoard {
         if (quietMs > RESOLVED_RETENTION_MS + (group.isOver ? 0 : toleranceMs)) lanes.delete(cluster);
       }
       if (lanes.size === 0) this.#groups.delete(id);
+      laneCount += lanes.size;
     }
+    this.#options.account?.hold(laneCount * LANE_BYTES, 0);
   }
 
   readonly #newHomesOf: NewHomes = (placed) => {

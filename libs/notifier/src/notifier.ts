@@ -4,7 +4,7 @@ import type { Heirs } from '@tandem/rules/alerts';
 import type { PlannedGroup } from '@tandem/rules/groups';
 import type { Snapshot } from '@tandem/rules/snapshots';
 import { Supervisor, type Task } from '@tandem/runtime/lifecycle';
-import type { MemoryBudget } from '@tandem/runtime/memory';
+import type { MemoryAccount, MemoryBudget } from '@tandem/runtime/memory';
 import { type Instruments, type Metrics, throttleLogger } from '@tandem/runtime/telemetry';
 import { inTurn, sleep } from '@tandem/runtime/time';
 
@@ -46,6 +46,7 @@ export class Notifier {
   readonly #metrics: Instruments<typeof NOTIFIER_METRICS>;
   readonly #supervisor: Supervisor;
   readonly #follower: TopicFollower;
+  readonly #account: MemoryAccount | undefined;
   readonly #stopping = new AbortController();
   #joining: Promise<Membership | undefined> | undefined;
   #hasLoaded = false;
@@ -56,6 +57,7 @@ export class Notifier {
     const { log, topics, settings, clock, logger, metrics } = options;
     this.#options = options;
     this.#metrics = metrics.instruments(NOTIFIER_METRICS);
+    this.#account = options.budget?.open();
     this.board = new AlertBoard({
       settings,
       isConfigured: (group, ruleKey) => this.#isConfigured(group, ruleKey),
@@ -66,6 +68,7 @@ export class Notifier {
         logger.warn({ problem }, 'cannot decode a snapshot of alerts, so the one before it counts');
       },
       budget: options.budget,
+      account: this.#account,
       leftOut: (rule, { tenant, cluster }) => {
         logger.error({ rule, tenant, cluster }, 'the alerts of a rule exceed the memory budget, so some are not sent');
       },
@@ -109,6 +112,7 @@ export class Notifier {
   async stop(): Promise<void> {
     this.#stopping.abort();
     await Promise.all([this.#joining?.then((membership) => membership?.leave()), this.#follower.ended()]);
+    this.#account?.close();
   }
 
   #begin(): void {

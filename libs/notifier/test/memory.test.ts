@@ -30,3 +30,10 @@ test('of more alerts than fit, some are sent and none resolves, and another rule
   expect(rig.changes.length).toBeLessThan(IDS / 2);
   expect(rig.counts).toEqual({ 'left out of Each': 6 });
 });
+
+test('the lanes of tenants without alerts count in the budget', async () => {
+  const rig = new Rig();
+  for (let tenant = 0; tenant < 100; tenant++) rig.write({ ...snapshotAt(0, []), tenant: `team${tenant}` });
+  await rig.run(1);
+  expect(rig.heldBytes).toBe(100_000);
+});

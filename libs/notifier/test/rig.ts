@@ -73,6 +73,7 @@ export class Rig {
   settings: NotifierSettings;
   config: Destination['config'] = { alert_relabel_configs: [], survive_outages: false };
   budgetBytes = Infinity;
+  heldBytes = 0;
   isDown = false;
   isLogFull = false;
   isDedupAway = false;
@@ -102,6 +103,7 @@ export class Rig {
     const board = new AlertBoard({
       startedAtMs,
       budget: { limitBytes: this.budgetBytes, fullBytes: this.budgetBytes },
+      account: { hold: (bytes) => void (this.heldBytes = bytes) },
       leftOut: (rule) => count(`left out of ${rule}`, 1),
       settings: () => this.settings,
       isConfigured: ({ group }, ruleKey) => this.isConfigured(ruleKey, group),

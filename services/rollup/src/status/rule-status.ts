@@ -63,12 +63,14 @@ export class MergeResults {
     for (const { lane, pass, outcomes } of evaluated) {
       for (const key of [lane, recordingLaneOf(lane)].filter((each) => isPartOf(pass, each))) {
         const isOwn = (at: number): boolean => (rules[at]?.rule.alerting === undefined) === isRecordingLane(key);
-        last.lanes.set(key, {
-          series: outcomes.map((outcome, at) => (outcome.ok && isOwn(at) ? outcome.elements.length : 0)),
-          problems: rules.map((rule, at) =>
-            isOwn(at) ? (outcomes[at]?.problem ?? this.#problems.get(rule)) : undefined,
-          ),
-        });
+        const series = outcomes.map((outcome, at) => (outcome.ok && isOwn(at) ? outcome.elements.length : 0));
+        const problems = rules.map((rule, at) =>
+          isOwn(at) ? (outcomes[at]?.problem ?? this.#problems.get(rule)) : undefined,
+        );
+        // Most tenants have no result in most groups, and take no memory there.
+        const isIdle = series.every((count) => count === 0) && problems.every((problem) => problem === undefined);
+        if (isIdle) last.lanes.delete(key);
+        else last.lanes.set(key, { series, problems });
       }
     }
     if (evaluated.length > 0) for (const rule of rules) this.#problems.delete(rule);
