@@ -7,8 +7,6 @@
 // - A counter that differs by replica leapt when the elected vmagent died: the rate of `self_queries_total` was 54, not 1.
 //
 // These fail the release check:
-// - If a file is renamed while recording rules wait for a cluster, rules that read each other can get wrong values, or
-//   an alert can be evaluated twice for one time (`differential.chaos.ts`, seeds 2000001040 and 2000001045).
 // - A standby starts a counter that differs by replica, which then falls (`npm run simulate`, 81000494 and 81000620).
 // - Where a clock is wrong beside another fault, a sample is missing, late or out of order (79000983, 80000332,
 //   81000751, 81001023, 81001210, 81001301 and 81001803).
@@ -48,27 +46,6 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
   },
   {
     test: 'differential',
-    seed: 101_200,
-    subject: 'alerting rules',
-    what: 'A restart changes a recording rule between two sources of one tick. An alert in another group reads it one tick late.',
-    violations: ['FromPast fires at 477 s, and at 450 s in Prometheus'],
-  },
-  {
-    test: 'differential',
-    seed: 104_012,
-    subject: 'recording rules',
-    what: 'After a restart that renames a rule file, and another 3 s later, a recorded series is stale for a millisecond.',
-    violations: ['fleet_count has a stale marker just before 255 s'],
-  },
-  {
-    test: 'differential',
-    seed: 105_307,
-    subject: 'recording rules',
-    what: 'A recorded series ends just before a restart that renames its group, and gets its stale marker one evaluation late.',
-    violations: ['fleet_each db at 240 s is lacking, and undefined in Prometheus'],
-  },
-  {
-    test: 'differential',
     seed: 105_329,
     subject: 'recording rules',
     what: 'Two clusters stop and two lag, with two restarts. Results across clusters are then over 210 s late.',
@@ -86,32 +63,6 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
       'fleet_sum at 390 s is lacking, and 4334 in Prometheus',
       'fleet_wave at 390 s is lacking, and 377 in Prometheus',
     ],
-  },
-  {
-    test: 'differential',
-    seed: 73_518_209,
-    subject: 'recording rules',
-    what: 'Two renames of a group follow each other while a cluster is cut off. A recorded series is stale for 1 ms.',
-    violations: ['fleet_count has a stale marker just before 150 s'],
-  },
-  {
-    test: 'differential',
-    seed: 73_518_221,
-    subject: 'recording rules',
-    what: 'A restart renames the rule file while a cluster is dead. Its results end with its samples, five minutes early.',
-    violations: [
-      'own_past west at 255 s is 1308, and 1789 in Prometheus',
-      'own_past west at 270 s is 902, and 1864 in Prometheus',
-      'own_past west at 285 s is 466, and 1909 in Prometheus',
-      'own_past west at 300 s is undefined, and 1924 in Prometheus',
-    ],
-  },
-  {
-    test: 'differential',
-    seed: 2_000_000_156,
-    subject: 'recording rules',
-    what: 'A restart edits a group while recording rules wait for a cluster. Another group reads it before it has caught up.',
-    violations: ['fleet_set2 at 255 s is 18, and 926 in Prometheus'],
   },
 ];
 

@@ -6,7 +6,7 @@ import { describeFailures } from '../evaluate/cluster-shares.ts';
 import type { RuleOutcome } from '../evaluate/merge-stage.ts';
 import type { Alerting } from '../plan/alerting.ts';
 import type { Lack } from '../plan/losses.ts';
-import type { PlannedRule } from '../plan/planned-group.ts';
+import { groupNameOf, type PlannedRule } from '../plan/planned-group.ts';
 import type { Clusters, Inputs, VectorProgram } from '../plan/program.ts';
 import type { External } from '../templates/data.ts';
 import { Queries } from '../templates/queries.ts';
@@ -14,7 +14,7 @@ import { type Alert, isActive, keyOf, type RuleAlerts, type Snapshot, stateOf } 
 import type { AlertRoom, RefusedAlerts, WantedAlert } from './alert-room.ts';
 import { seriesOf } from './alert-series.ts';
 import { expandResults, MAX_ALERTS } from './expand-results.ts';
-import { type Fate, type Fates, type Heir, isIn } from './heirs.ts';
+import type { Fate, Fates, Heir } from './heirs.ts';
 import { keyOfLost, OFFERED } from './inherit-alerts.ts';
 import { despiteLoss } from './lost-samples.ts';
 import { type Missing, withoutMissing } from './missing-clusters.ts';
@@ -52,6 +52,8 @@ interface EvaluationOptions {
   readonly fates: Fates;
   /** The version that is evaluated. A group that is gone has none. */
   readonly groupId: string | undefined;
+  /** The `file;name` under which that version's group is configured. A later edit may have renamed it. */
+  readonly groupName: string | undefined;
   /** The alerts that any rule with their result goes on with, by label key. */
   readonly offers: ReadonlyMap<string, Alert>;
   readonly sureness?: Sureness | undefined;
@@ -137,8 +139,9 @@ export class AlertsEvaluation {
    * now on those of a removed rule.
    */
   #setAsideLost(last: RuleAlerts, next: readonly Alert[]): readonly Alert[] {
-    const { header: place, fates, groupId } = this.#options;
-    const isOther = ({ planned, alerting }: Heir): boolean => alerting.key !== last.key || !isIn(planned, place);
+    const { header: place, fates, groupId, groupName } = this.#options;
+    const isOther = ({ planned, alerting }: Heir): boolean =>
+      alerting.key !== last.key || groupNameOf(planned.id) !== groupName;
     const gone = without(last.alerts.filter(isActive), next.filter(isActive)).filter((alert) =>
       fates.heirsOf({ place, rule: last, alert }).some(isOther),
     );

@@ -1,6 +1,12 @@
 import { ALL_SENDERS, clusterOf, type Lane, type MissingClusters, tenantOf } from '../lanes/lanes.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
-import { hasAlertingRules, hasLanePerCluster, isEvaluation, type PlannedGroup } from '../plan/planned-group.ts';
+import {
+  hasAlertingRules,
+  hasLanePerCluster,
+  isEvaluation,
+  type PlannedGroup,
+  sharedNameOf,
+} from '../plan/planned-group.ts';
 import type { External } from '../templates/data.ts';
 import { alertBy, isActive, type Snapshot } from './alert.ts';
 import type { AlertRoom, RefusedAlerts } from './alert-room.ts';
@@ -164,6 +170,7 @@ export class GroupAlerts {
         external: this.#external,
         fates: this.#fates,
         groupId: planned?.id,
+        groupName: planned && sharedNameOf(planned),
         offers: offersIn(previous, rules),
         sureness: this.sureFor?.(tenantOf(lane), header.timeMs),
         missing: this.#missingIn(lane, tick),

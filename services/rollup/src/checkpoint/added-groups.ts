@@ -12,6 +12,7 @@ import {
   rulesIdOf,
 } from '@tandem/rules/groups';
 import { slowestOf } from '@tandem/rules/lanes';
+import { entryOf } from '@tandem/runtime/maps';
 
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import type { LogAccess } from '../settings.ts';
@@ -29,6 +30,11 @@ export interface AddedGroups {
   readonly addedMs: ReadonlyMap<string, number>;
   /** The id of the version whose rules each goes on with, if any. */
   readonly continued: ReadonlyMap<string, string>;
+  /**
+   * The new name of each version that was renamed while no instance ran it, by its id. Partitions switch at different
+   * times, so after two restarts they may list a group under its first name, its second and its present one.
+   */
+  readonly renames: ReadonlyMap<string, string>;
 }
 
 /** @param checkpoints those of all partitions */
@@ -51,14 +57,18 @@ export async function findAddedGroups(
   const added = [...byName].filter(([name]) => !recorded.has(name));
   const ids = new Set(groups.map(({ id }) => id));
   const stopped = new Map([...recordedMs].filter(([id]) => !ids.has(id)));
-  const continued = await findContinued(
+  const namesOfPartitions = checkpoints.map(({ positions }) => new Set(Array.from(positions.keys(), groupNameOf)));
+  const lacking = [...byName].filter(([name]) => namesOfPartitions.some((names) => !names.has(name)));
+  const earlier = await findEarlier(
     access,
     stopped,
-    added.map(([, planned]) => planned),
+    lacking.map(([, planned]) => planned),
   );
+  const continued = new Map<PlannedGroup, string>();
   for (const [, planned] of added) {
+    const [latest] = [...(earlier.get(planned) ?? [])].sort((a, b) => (stopped.get(b) ?? 0) - (stopped.get(a) ?? 0));
     const old =
-      continued.get(planned) ??
+      latest ??
       namesakeOf(
         planned,
         [...gone.keys()],
@@ -74,7 +84,12 @@ export async function findAddedGroups(
     if (ownMs !== undefined) return ownMs + group.queryOffsetMs;
     return Math.max(loadedAtMs, Math.max(...gone.values()) + group.queryOffsetMs);
   };
+  const pairs = [
+    ...[...earlier].flatMap(([planned, all]) => Array.from(all, (old) => [planned, old] as const)),
+    ...continued,
+  ];
   return {
+    renames: new Map(pairs.filter(([, old]) => gone.has(old)).map(([{ id }, old]) => [old, groupNameOf(id)])),
     addedMs: new Map(added.map(([name, planned]) => [name, addedMs.get(name) ?? startOf(planned)])),
     continued: new Map(Array.from(continued, ([{ id }, old]) => [groupNameOf(id), old])),
   };
@@ -96,33 +111,24 @@ function namesakeOf(
   return [named, ofFile].find(({ length }) => length === 1)?.[0];
 }
 
-/** Returns by id the new name of each version that was renamed while no instance ran it. */
-export function renamesIn({ continued }: AddedGroups, groups: readonly PlannedGroup[]): ReadonlyMap<string, string> {
-  const names = new Set(groups.map(({ id }) => groupNameOf(id)));
-  return new Map([...continued].filter(([, old]) => !names.has(groupNameOf(old))).map(([name, old]) => [old, name]));
-}
-
 /**
- * Finds the added groups that continue a version that is gone, and returns the id of that. They have
- * the same rules, or record a series of its last results.
+ * Finds for some groups the ids of the versions that are gone and that they continue. They have the same rules, or
+ * record a series of the last results.
  *
  * @param gone the last ticks, by group id
  */
-async function findContinued(
+async function findEarlier(
   { log, settings, signal }: LogAccess,
   gone: ReadonlyMap<string, number>,
   added: readonly PlannedGroup[],
-): Promise<Map<PlannedGroup, string>> {
-  const continued = new Map<PlannedGroup, string>();
+): Promise<ReadonlyMap<PlannedGroup, ReadonlySet<string>>> {
+  const continued = new Map<PlannedGroup, Set<string>>();
   if (gone.size === 0 || added.length === 0) return continued;
-  const lastMsOf = (id = ''): number => gone.get(id) ?? -Infinity;
-  const note = (planned: PlannedGroup, id: string): void => {
-    if (lastMsOf(id) > lastMsOf(continued.get(planned))) continued.set(planned, id);
-  };
+  const note = (planned: PlannedGroup, id: string): void => void entryOf(continued, planned, () => new Set()).add(id);
   for (const id of gone.keys())
     for (const planned of added) if (rulesIdOf(planned.id) === rulesIdOf(id)) note(planned, id);
   const byMetric = new Map<string, { readonly planned: PlannedGroup; readonly rule: RecordedAs }[]>();
-  for (const planned of added.filter((each) => !continued.has(each))) {
+  for (const planned of added) {
     for (const { rule } of planned.rules)
       byMetric.set(rule.record, [...(byMetric.get(rule.record) ?? []), { planned, rule }]);
   }

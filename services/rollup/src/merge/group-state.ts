@@ -7,11 +7,13 @@ import {
   joinPositions,
   type Lane,
   leadingLaneOf,
+  levelAt,
   notAfter,
   type Pass,
   type Position,
   recordedTimeOf,
   slowestOf,
+  tenantOf,
   timeOf,
 } from '@tandem/rules/lanes';
 import type { GroupAlerts, GroupMerger, LaneOutcome, LaneTick, MergeRules, RecordedHistory } from '@tandem/rules/merge';
@@ -25,6 +27,7 @@ import type { RollupSettings } from '../settings.ts';
 import { DuplicateSeries } from './duplicate-series.ts';
 import { laneOfResult, type LastOutput, type RecordedOutput } from './last-recorded.ts';
 import { LostTicks } from './lost-ticks.ts';
+import type { EarlierPasses } from './versions/earlier-passes.ts';
 
 export interface GroupStateOptions {
   readonly planned: PlannedGroup;
@@ -70,8 +73,7 @@ export class GroupState {
   readonly #earlierLanes: Position;
   /** How far the alerts had come when this state first recorded. A new primary may repeat those ticks. */
   #alerted: Position | undefined;
-  /** How far earlier primaries have evaluated them. */
-  #alertedElsewhere: readonly Position[] = [];
+  #earlierPasses: EarlierPasses = { alertsMs: new Map(), provisionalMs: new Map() };
 
   constructor(options: GroupStateOptions) {
     const { planned, sources, limits, isPrimary, last, isFederatedOnly, hasBegun, outset, engine } = options;
@@ -124,9 +126,9 @@ export class GroupState {
     this.#merger.restore(this.#byLane(running));
   }
 
-  /** Leaves out the evaluations of alerts that an earlier primary has done. A repeat would read their own results. */
-  passOverAlerts(done: readonly Position[]): void {
-    this.#alertedElsewhere = done.map((position) => this.planned.laneScheme.adopt(position));
+  /** Leaves out the passes that earlier versions have done for alerts. */
+  passOver(done: EarlierPasses): void {
+    this.#earlierPasses = done;
   }
 
   /** Whether the group's primary takes over a series from earlier versions, and ends it if need be. */
@@ -172,8 +174,8 @@ export class GroupState {
     return timeMs > this.#last.position.atMs;
   }
 
-  /** Whether a version that begins with an evaluation would leave out no tick of a tenant. */
-  isContinuedBy({ position }: CompleteEvaluation): boolean {
+  /** Whether a version that goes on from a position would leave out no tick of a tenant. By default, from its own. */
+  canContinue(position: Position = this.pending.position ?? levelAt(this.#position.atMs)): boolean {
     if (hasLanePerCluster(this.planned)) return true;
     return [...this.#position.behind].every(([lane, lastMs]) => lastMs >= timeOf(position, lane));
   }
@@ -210,14 +212,16 @@ export class GroupState {
         this.#evaluateFor(lane, timeMs, lanes.get(lane), { pass: 'whole', isReplayed: true, missing });
     }
     if (!this.isNew(evaluation)) return [];
-    const alerted = [(this.#alerted ??= this.#alertedBy(before)), ...this.#alertedElsewhere];
+    const alerted = (this.#alerted ??= this.#alertedBy(before));
+    const { alertsMs, provisionalMs } = this.#earlierPasses;
     const isDue = (lane: Lane): boolean =>
       (this.#newPassOf(lane, evaluation) ?? 'recording') !== 'recording' &&
-      alerted.every((position) => timeMs > timeOf(position, lane));
+      timeMs > Math.max(timeOf(alerted, lane), lastIn(alertsMs, lane));
     const alerts = this.#alerts.begin(planned, this.isPrimary, { timeMs, lanes: all, includes: isDue, missing });
     const results = [...new Set([...all, ...alerts.keys()])].flatMap((lane) => {
       const pass = this.#newPassOf(lane, evaluation);
-      if (pass === undefined) return [];
+      const isRepeat = pass === 'provisional' && !alerts.has(lane) && timeMs <= lastIn(provisionalMs, lane);
+      if (pass === undefined || isRepeat) return [];
       const run = { pass, isReplayed: false, missing, history, evaluation: alerts.get(lane) };
       return [this.#evaluateFor(lane, timeMs, lanes.get(lane), run)];
     });
@@ -261,3 +265,8 @@ export class GroupState {
 }
 
 type Run = Pick<LaneTick, 'pass' | 'isReplayed' | 'missing' | 'history' | 'evaluation'>;
+
+/** An earlier version may have had one lane for all of a tenant's clusters. */
+function lastIn(times: ReadonlyMap<Lane, number>, lane: Lane): number {
+  return Math.max(times.get(lane) ?? -Infinity, times.get(tenantOf(lane)) ?? -Infinity);
+}

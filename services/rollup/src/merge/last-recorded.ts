@@ -20,11 +20,16 @@ import type { LogAccess } from '../settings.ts';
 
 const decoder = new TextDecoder();
 
-/** A result, or a stale marker if it has no value. */
-interface Sample {
+/** A series in `rollups`. */
+export interface WrittenSeries {
+  /** The id of the version that has written it. */
   readonly group: string;
   readonly tenant: string;
   readonly labels: readonly Label[];
+}
+
+/** A result, or a stale marker if it has no value. */
+interface Sample extends WrittenSeries {
   readonly value: Value | undefined;
 }
 

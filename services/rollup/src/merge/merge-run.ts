@@ -17,6 +17,7 @@ import type { MergeContext } from './merge-context.ts';
 import { MergeOutbox } from './merge-outbox.ts';
 import { PrimaryHistory } from './primary-history.ts';
 import { QuietCommits } from './quiet-commits.ts';
+import { TickOrder } from './tick-order.ts';
 import { TickRecorder } from './tick-recorder.ts';
 import { GroupVersions } from './versions/group-versions.ts';
 
@@ -40,6 +41,7 @@ export class MergeRun {
   readonly #periods: Checkpoint['periods'];
   readonly #outbox = new MergeOutbox();
   readonly #recorder: TickRecorder;
+  readonly #order: TickOrder;
   #committed: number;
   #wentBack: WentBack | undefined;
 
@@ -52,6 +54,7 @@ export class MergeRun {
     this.#wentBack = checkpoint.wentBack;
     this.#periods = closedPeriods(checkpoint, context.now() - (context.settings.retentionMs ?? Infinity));
     this.history = this.#createHistory(checkpoint);
+    this.#order = new TickOrder(versions);
     this.#recorder = new TickRecorder(context, {
       versions,
       past,
@@ -134,7 +137,9 @@ export class MergeRun {
     const { complete, skipped } = group.pending.add(partials, record.offset, record.timestampMs);
     // Until a new version starts, the old version records the evaluations that it misses.
     if (skipped > 0 && this.#versions.olderThan(group).length === 0) observer.skipped(group.planned, skipped);
+    if (complete.length === 0) return;
     for (const evaluation of complete) await this.#recorder.record(group, evaluation);
+    for (const [other, evaluation] of this.#order.after(group)) await this.#recorder.record(other, evaluation);
   }
 
   /** Resolves the alerts of removed groups, once the groups that might have taken them over have begun. */
@@ -222,7 +227,7 @@ export class MergeRun {
       past: this.past,
       lostHistory: this.#context.lostHistory,
       positionOf: ({ id }) => versions.get(id)?.position,
-      stateOf: (id) => versions.primarySuccessorOf(id),
+      writerOf: (series) => versions.writerOf(series),
       commit: () => this.#commit(),
       unreadable: (problem) => observer.unreadable('rollups', problem),
     });

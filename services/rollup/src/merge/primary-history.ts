@@ -21,7 +21,7 @@ import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
 import { readerInto } from '../records/stage-reader.ts';
 import type { LogAccess } from '../settings.ts';
 import type { GroupState } from './group-state.ts';
-import { laneOfResult, readerOf } from './last-recorded.ts';
+import { laneOfResult, readerOf, type WrittenSeries } from './last-recorded.ts';
 import type { LostHistory } from './lost-history.ts';
 
 type Stored = Pick<LogRecord, 'headers' | 'value'> & Partial<Pick<LogRecord, 'key'>>;
@@ -40,8 +40,8 @@ interface PrimaryHistoryOptions extends LogAccess {
   readonly clusterLabels: ClusterLabels | undefined;
   /** Returns how far a group has come. */
   readonly positionOf: (planned: PlannedGroup) => Position | undefined;
-  /** Returns the state that has taken over from a version of a group, if this is its primary. */
-  readonly stateOf: (id: string) => Pick<GroupState, 'planned' | 'provisionalTick'> | undefined;
+  /** Returns the group on this primary that goes on with a series which some version of a group has recorded. */
+  readonly writerOf: (series: WrittenSeries) => Pick<GroupState, 'planned' | 'provisionalTick'> | undefined;
   readonly longWindows: LongWindows;
   readonly past: Pick<Past, 'hasNewSteps' | 'takeSteps'>;
   readonly lostHistory: Pick<LostHistory, 'lookForShortLog'>;
@@ -231,11 +231,12 @@ export class PrimaryHistory {
   }
 
   #loadProvisional(history: RecordedHistory, record: LogRecord): void {
-    const { settings, stateOf, unreadable } = this.#options;
-    const state = stateOf(decoder.decode(record.key ?? undefined));
-    if (state === undefined) return;
+    const { settings, writerOf, unreadable } = this.#options;
+    const group = decoder.decode(record.key ?? undefined);
     const problem = readBody(record, settings.maxDecodedBytes, ({ tenant }) =>
       readerOf((labels, value) => {
+        const state = writerOf({ group, tenant, labels });
+        if (state === undefined) return;
         const tick = state.provisionalTick(laneOfResult(state.planned, tenant, labels), sampleTimeOf(record));
         if (!tick.isRepeated()) history.addProvisional(tenant, tick, labels, value);
       }),

@@ -56,10 +56,10 @@ export class TickRecorder {
 
   /** Evaluates a tick and writes its results, unless it belongs to another version of the group. */
   async record(group: GroupState, evaluation: CompleteEvaluation): Promise<void> {
-    const { history, past } = this.#run;
+    const { versions, history, past } = this.#run;
     const { planned } = group;
     const { timeMs } = evaluation;
-    if (!this.#isTurnOf(group, evaluation)) return;
+    if (versions.olderThan(group).length > 0 && !versions.mayReplace(group, evaluation)) return;
     let stopped: OldVersion | undefined;
     if (group.isNew(evaluation)) {
       const isFirst = group.recorded === undefined;
@@ -87,15 +87,6 @@ export class TickRecorder {
       ? longWindowsIn([planned])
       : (this.#longWindows ??= longWindowsIn(rules.groups));
     return (tenant) => lostPartsOf(parts.index, windows, tenant, timeMs);
-  }
-
-  #isTurnOf(group: GroupState, evaluation: CompleteEvaluation): boolean {
-    const { versions } = this.#run;
-    const { planned } = group;
-    const { timeMs } = evaluation;
-    // A new version takes over for all lanes at an evaluation of its rules, so that their series continue.
-    const mayBegin = isEvaluation(planned, timeMs) && group.isAhead(timeMs) && group.isContinuedBy(evaluation);
-    return mayBegin || versions.olderThan(group).length === 0;
   }
 
   /** Prepares the first tick of a group's version. Returns the version that it replaces after a restart. */

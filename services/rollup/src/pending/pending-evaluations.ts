@@ -1,6 +1,6 @@
 import { isFarAhead } from '@tandem/prometheus/series';
 import type { PartialsByLeaf } from '@tandem/promql/aggregate';
-import { lastTick, nextTick, type PlannedGroup } from '@tandem/rules/groups';
+import { hasExactResults, lastTick, nextTick, type PlannedGroup } from '@tandem/rules/groups';
 import {
   ALL_SENDERS,
   clusterOf,
@@ -93,6 +93,14 @@ interface Pending {
   readonly live: Set<Lane>;
 }
 
+/** Keeps a group from overtaking those whose results it may read. */
+export interface Turn {
+  /** Returns the time up to which a lane may go, Unix ms. */
+  readonly untilMs: (lane: Lane) => number;
+  /** The partials before this offset may have been sent before a restart. */
+  readonly replayedUntil: number;
+}
+
 const NOTHING: Progress = { complete: [], skipped: 0 };
 
 /** Whether a source has returned from a time that had not come when the log got its record. Times are Unix ms. */
@@ -108,6 +116,8 @@ export function isReturn(
 export class PendingEvaluations {
   /** Learns of partials once they are {@link held}, and before they are evaluated. */
   onReceived: ((leaves: Share['leaves']) => void) | undefined;
+  /** It is set where the group's history is kept. Call {@link resume} when other groups have moved on. */
+  turn: Turn | undefined;
   readonly #planned: PlannedGroup;
   readonly #limits: PendingLimits;
   readonly #waiting = new Map<number, Pending>();
@@ -128,6 +138,8 @@ export class PendingEvaluations {
   #activeMs = 0;
   /** The active time at which the slowest source last moved on. */
   #movedAtMs = 0;
+  /** The lanes that have the partials of a tick, and wait for their turn. */
+  readonly #heldBack = new Set<Lane>();
 
   /** @param from what this version has recorded, if anything. Its last tick is replayed, to show which series existed. */
   constructor(planned: PlannedGroup, sources: number, limits: PendingLimits, from: Position | Outset) {
@@ -194,6 +206,14 @@ export class PendingEvaluations {
     return { complete: complete.map((evaluation) => ({ ...evaluation, dueAtMs })), skipped };
   }
 
+  /** Returns the evaluations of the lanes that have waited for their turn, and may now go on. */
+  resume(): readonly CompleteEvaluation[] {
+    if (this.#heldBack.size === 0) return [];
+    const lanes = [...this.#heldBack];
+    this.#heldBack.clear();
+    return this.#catchUp(lanes);
+  }
+
   /** Begins once the sources' start is known, without the partials of the ticks that any of them lacks. */
   #begin(firstSteps: FirstSteps): Progress {
     const { start } = firstSteps;
@@ -247,6 +267,11 @@ export class PendingEvaluations {
   /** The last tick that has been recorded or skipped, Unix ms. */
   get doneMs(): number {
     return this.#done.atMs;
+  }
+
+  /** How far the ticks have been completed, once the first one is known. */
+  get position(): Position | undefined {
+    return this.#done.atMs === -Infinity ? undefined : this.#done;
   }
 
   #keep(records: readonly Piece[], from: number, isNew: (lane: Lane) => boolean): void {
@@ -329,7 +354,26 @@ export class PendingEvaluations {
     for (const [lane, lastMs] of this.#sent.flatMap((sent) => [...sent.behind]))
       if (lastMs < timeMs && !behind.has(lane)) behind.set(lane, lastTick(planned, timeMs - 1));
     this.#done = { atMs: timeMs, behind };
+    const early = this.#isFromBeforeRestart(timeMs) ? [...(this.#waiting.get(timeMs)?.shares.keys() ?? [])] : [];
+    for (const lane of early.flatMap((each) => [each, recordingLaneOf(each)]))
+      if (!behind.has(lane) && this.#withinTurn(lane, timeMs) < timeMs) behind.set(lane, lastTick(planned, timeMs - 1));
     return this.#take(timeMs, (lane) => !behind.has(lane));
+  }
+
+  /**
+   * Returns how far a lane may go that has its partials up to a time. The group that it waits for may be unknown to
+   * the sources. Alerts therefore wait only with a tick from before a restart, and only until the next one is due.
+   */
+  #withinTurn(lane: Lane, sentMs: number): number {
+    if (this.turn === undefined) return sentMs;
+    // In a group of nothing but alerts, the recording lane goes with the other.
+    if (isRecordingLane(lane) && hasExactResults(this.#planned)) return Math.min(sentMs, this.turn.untilMs(lane));
+    const mayWait = sentMs === this.#done.atMs && this.#isFromBeforeRestart(sentMs);
+    return mayWait && this.turn.untilMs(leadingLaneOf(lane)) < sentMs ? sentMs - 1 : sentMs;
+  }
+
+  #isFromBeforeRestart(timeMs: number): boolean {
+    return (this.#waiting.get(timeMs)?.from ?? Infinity) < (this.turn?.replayedUntil ?? 0);
   }
 
   /** Completes the ticks that some lanes, if they are behind, have reached since. */
@@ -338,7 +382,9 @@ export class PendingEvaluations {
     for (const lane of candidates) {
       const lastMs = this.#done.behind.get(lane);
       if (lastMs === undefined) continue;
-      const untilMs = this.#sent.reduce((leastMs, sent) => Math.min(leastMs, timeOf(sent, lane)), this.#done.atMs);
+      const sentMs = this.#sent.reduce((leastMs, sent) => Math.min(leastMs, timeOf(sent, lane)), this.#done.atMs);
+      const untilMs = sentMs > lastMs ? this.#withinTurn(lane, sentMs) : sentMs;
+      if (untilMs < sentMs) this.#heldBack.add(lane);
       for (let ms = nextTick(this.#planned, lastMs); ms <= untilMs; ms = nextTick(this.#planned, ms))
         byTick.set(ms, (byTick.get(ms) ?? new Set<Lane>()).add(lane));
     }

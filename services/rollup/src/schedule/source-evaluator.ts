@@ -65,8 +65,8 @@ export class SourceEvaluator {
   readonly windows: RuleWindows;
   readonly senders = new Senders();
   lateTotals = new LateTotals();
-  /** The clusters whose windows are kept for a time before the watermark, with that time. */
-  keptFromMs: ReadonlyMap<Lane, number> = new Map();
+  /** The clusters whose windows are kept for a time before the watermark, with that time. The first sweep sets it. */
+  keptFromMs: ReadonlyMap<Lane, number> | undefined;
   readonly #engine: SourceWindows;
   readonly #waiting: () => Waiting;
   #groups: readonly PlannedGroup[];

@@ -2,9 +2,10 @@
 import { lastRecordBefore } from '@tandem/log';
 import { watermarkOf } from '@tandem/records';
 import { groupNameOf, hasLanePerCluster, isFor, type PlannedGroup, usesHistory } from '@tandem/rules/groups';
-import { notAfter, type Position, timeOf } from '@tandem/rules/lanes';
+import { joinPositions, levelAt, notAfter, type Position, timeOf } from '@tandem/rules/lanes';
 
 import { type AddedGroups, findAddedGroups } from '../checkpoint/added-groups.ts';
+import type { Checkpoint } from '../checkpoint/checkpoint.ts';
 import { readCheckpoints } from '../checkpoint/read.ts';
 import type { LongWindows } from '../long-windows/long-windows.ts';
 import { isStillToCome } from '../sample-times.ts';
@@ -60,7 +61,10 @@ export async function resume(options: ResumeOptions): Promise<Resumed> {
   const added = await findAddedGroups({ log, settings, signal }, checkpoints, groups, options.loadedAtMs);
   const replaced = new Map([
     ...progressOfOnceSlower(groups, recorded),
-    ...progressOfReplaced(groups, recorded, added.continued),
+    ...Array.from(
+      progressOfReplaced(groups, recorded, checkpoints, added),
+      ([id, each]) => [id, notAfter(each, untilMs)] as const,
+    ),
   ]);
   const addedMs = new Map(Array.from(added.addedMs, ([name, timeMs]) => [name, Math.min(timeMs, untilMs)]));
   const progress = { watermarkMs, recorded, replaced, beginsAfterMs, addedMs };
@@ -111,19 +115,28 @@ function progressOfOnceSlower(
 
 /**
  * Finds the groups whose last results come from a version that this instance does not run, as after an upgrade or a
- * restart with other rules. Returns the position of those results by the new id, so that nothing is left out.
+ * restart with other rules. Returns the position of those results by the new id, so that nothing is left out. Each
+ * merge partition may list the group under another id.
  */
 function progressOfReplaced(
   groups: readonly PlannedGroup[],
   recorded: ReadonlyMap<string, Position>,
-  continued: AddedGroups['continued'],
+  checkpoints: readonly Checkpoint[],
+  { continued, renames }: AddedGroups,
 ): ReadonlyMap<string, Position> {
-  const byName = new Map(Array.from(recorded, ([id, position]) => [groupNameOf(id), position]));
-  for (const { id } of groups) if (recorded.has(id)) byName.delete(groupNameOf(id));
-  return new Map(
-    groups.flatMap(({ id }) => {
-      const position = byName.get(groupNameOf(id)) ?? recorded.get(continued.get(groupNameOf(id)) ?? '');
-      return position === undefined ? [] : [[id, position] as const];
-    }),
-  );
+  const running = new Set(groups.filter(({ id }) => recorded.has(id)).map(({ id }) => groupNameOf(id)));
+  const replaced = new Map<string, Position>();
+  for (const { id, laneScheme } of groups) {
+    const name = groupNameOf(id);
+    if (running.has(name)) continue;
+    const isOwn = (other: string): boolean =>
+      groupNameOf(other) === name || renames.get(other) === name || other === continued.get(name);
+    const all = checkpoints.map(({ positions }) => {
+      const own = [...positions].filter(([other]) => isOwn(other)).map(([, each]) => laneScheme.adopt(each));
+      return own.reduce((a, b) => joinPositions(a, b, Math.max), levelAt(-Infinity));
+    });
+    const least = all.reduce((a, b) => joinPositions(a, b, Math.min));
+    if (least.atMs > -Infinity) replaced.set(id, least);
+  }
+  return replaced;
 }

@@ -76,7 +76,8 @@ export class SourceEmitter {
     }
     for (const [group, evaluations] of evaluator.takeSkipped()) observer.skipped(group, evaluations);
     for (const sender of evaluator.senders.pass(watermarkMs, waiting().stopMs)) observer.forgotten(sender);
-    if (hasEmitted) await commits.through(at, keptOf(evaluator.keptFromMs));
+    const { keptFromMs } = evaluator;
+    if (hasEmitted) await commits.through(at, keptFromMs === undefined ? commits.kept : keptOf(keptFromMs));
     observer.progress(evaluator.windows.series);
   }
 

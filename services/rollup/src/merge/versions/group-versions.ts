@@ -1,17 +1,18 @@
 import type { OutgoingRecord } from '@tandem/log';
-import { groupNameOf, type PlannedGroup, primaryPartitionOf, sharedNames } from '@tandem/rules/groups';
+import { groupNameOf, isEvaluation, type PlannedGroup, primaryPartitionOf, sharedNames } from '@tandem/rules/groups';
 import { type Lane, notAfter, type Position } from '@tandem/rules/lanes';
 
-import { findAddedGroups, renamesIn } from '../../checkpoint/added-groups.ts';
+import { findAddedGroups } from '../../checkpoint/added-groups.ts';
 import type { Checkpoint, StoredCheckpoint } from '../../checkpoint/checkpoint.ts';
 import { NO_CHECKPOINT } from '../../checkpoint/format.ts';
 import type { CompleteEvaluation } from '../../pending/pending-evaluations.ts';
 import type { Recorded } from '../../records/rollups.ts';
 import type { GroupState } from '../group-state.ts';
-import { readLastRecorded } from '../last-recorded.ts';
+import { readLastRecorded, type WrittenSeries } from '../last-recorded.ts';
 import type { MergeContext } from '../merge-context.ts';
 import { groupStatesOf } from './group-states.ts';
 import { takeOver } from './handover.ts';
+import { writesToHistory } from './moved-series.ts';
 import { endRemovedGroups } from './removed-groups.ts';
 import { type OldVersion, retireSeries, type Successor } from './retired-series.ts';
 import { readUnknownVersion } from './unknown-versions.ts';
@@ -80,9 +81,8 @@ export class GroupVersions {
     const replayedUntil = (await log.bounds(partials, partition)).end;
     const added = await findAddedGroups(access, checkpoints, offered, context.loadedAtMs());
     const lastOf = await readLastRecorded(access, partition, checkpoint.positions, offered);
-    const renames = renamesIn(added, offered);
     const sharedNameOf = sharedNames(offered);
-    const nameOf = (id: string): string => renames.get(id) ?? sharedNameOf(id);
+    const nameOf = (id: string): string => added.renames.get(id) ?? sharedNameOf(id);
     const onPrimary = offered.filter((planned) => primaryPartitionOf(planned, partitions) === partition);
     const running = groupStatesOf({
       all: offered,
@@ -127,9 +127,28 @@ export class GroupVersions {
     return all.slice(all.indexOf(group) + 1).filter(({ planned }) => this.#nameOf(planned.id) === name);
   }
 
-  /** Returns the newest version of a group, given the id of any, if this partition is its primary. */
-  primarySuccessorOf(id: string): GroupState | undefined {
-    return this.all.find(({ planned, isPrimary }) => isPrimary && this.#nameOf(planned.id) === this.#nameOf(id));
+  /**
+   * Whether a new version may take over from older ones with an evaluation. It does so for all lanes at an evaluation
+   * of its rules, so that their series continue.
+   */
+  mayReplace(group: GroupState, { timeMs, position }: CompleteEvaluation): boolean {
+    const { planned } = group;
+    if (!isEvaluation(planned, timeMs) || !group.isAhead(timeMs) || !group.canContinue(position)) return false;
+    if (planned.primary === undefined) return true;
+    // A group that stayed with its old primary would not see what the others record on the new one.
+    const isMoving = (each: GroupState): boolean =>
+      each.planned.primary === planned.primary &&
+      this.olderThan(each).some((old) => ![undefined, planned.primary].includes(old.planned.primary));
+    return !isMoving(group) || this.all.filter(isMoving).every((each) => each === group || each.canContinue());
+  }
+
+  /**
+   * Returns the group that goes on with a series of the history, if this partition is its primary. The version that
+   * has written the series may be several renames old, so its name only decides between groups that could both have.
+   */
+  writerOf({ group: id, tenant, labels }: WrittenSeries): GroupState | undefined {
+    const writers = this.all.filter(({ planned, isPrimary }) => isPrimary && writesToHistory(planned, tenant, labels));
+    return writers.find(({ planned }) => this.#nameOf(planned.id) === this.#nameOf(id)) ?? writers[0];
   }
 
   /** Returns the stale markers for the groups that the checkpoint lists and no version continues. */
@@ -150,18 +169,21 @@ export class GroupVersions {
 
   /** Gives a primary what earlier versions have recorded in all partitions. Its own output must be committed. */
   async takeOver(group: GroupState, first: CompleteEvaluation): Promise<void> {
-    const { access, claim, rules, observer } = this.#context;
+    const { access, claim, rules, engine, observer } = this.#context;
     const { planned } = group;
     const earlier = await takeOver(planned, first, {
       ...access,
       rules,
       partition: claim.partition,
       nameOf: this.#nameOf,
+      readLimit: engine.readLimit,
+      unreadable: (problem) => observer.unreadable('rollups', problem),
+      continues: (series) => this.writerOf(series) === group,
       onLate: (partition) => observer.beganEarly(planned, partition),
     });
     if (earlier === undefined) return;
     group.inherit(earlier.output, first);
-    group.passOverAlerts(earlier.alerted);
+    group.passOver(earlier.passes);
   }
 
   /** Before a version's first tick, reads the series of the version that a restart has stopped in its favour. */
@@ -184,7 +206,7 @@ export class GroupVersions {
     if (stopped !== undefined && !group.lost.has(timeMs)) yield* this.#endingsOf(stopped, successor, group);
     if (older.length === 0) return;
     for (const old of older.filter(({ isFederatedOnly }) => !isFederatedOnly))
-      yield* this.#endingsOf({ lanes: old.retire(), rules: old.planned.rules, endMs: timeMs }, successor, old);
+      yield* this.#endingsOf({ lanes: old.retire(), rules: old.planned.rules, endOf: () => timeMs }, successor, old);
     const ended = older.map(({ planned }) => planned);
     for (const { id } of ended) this.#running.delete(id);
     this.#isChanging = this.#hasSeveralOfAName();

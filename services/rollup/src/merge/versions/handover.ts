@@ -1,20 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { groupNameOf, hasLanePerCluster, lastEvaluation, lastTick, type PlannedGroup } from '@tandem/rules/groups';
-import { type Lane, type Position, timeOf } from '@tandem/rules/lanes';
+import { hasLanePerCluster, lastEvaluation, lastTick, type PlannedGroup } from '@tandem/rules/groups';
+import { type Lane, type Position, slowestOf, timeOf } from '@tandem/rules/lanes';
 
-import { newestOf } from '../../alerting/read-alerts.ts';
 import type { Checkpoint } from '../../checkpoint/checkpoint.ts';
 import { readCheckpoints } from '../../checkpoint/read.ts';
-import type { LogAccess } from '../../settings.ts';
 import type { ActiveRules } from '../../versions/active-rules.ts';
 import { RecordedOutput } from '../last-recorded.ts';
+import { type EarlierPasses, type PassesSource, readEarlierPasses } from './earlier-passes.ts';
 
 const POLL_MS = 50;
 /** Two primaries may wait for each other, and a partition may have no owner, so the wait ends after about a minute. */
 const MAX_POLLS = 1200;
 
-interface HandoverOptions extends LogAccess {
+interface HandoverOptions extends PassesSource {
   /** The primary's own partition. */
   readonly partition: number;
   readonly rules: Pick<ActiveRules, 'configured' | 'groups'>;
@@ -28,8 +27,7 @@ interface HandoverOptions extends LogAccess {
 export interface Handover {
   /** What they have recorded from the previous evaluation on. */
   readonly output: RecordedOutput;
-  /** How far their primary has evaluated the alerts. The other partitions learn of a lane's progress later. */
-  readonly alerted: readonly Position[];
+  readonly passes: EarlierPasses;
 }
 
 /**
@@ -86,14 +84,13 @@ export async function takeOver(
   const fromMs = lastEvaluation(planned.group, Math.min(timeMs - 1, ...earlierMs));
   const isEarlier = (id: string): boolean => id !== planned.id && nameOf(id) === nameOf(planned.id);
   const output = new RecordedOutput({ log, settings, signal });
-  for (const partition of all.keys()) {
-    await output.read(partition, fromMs, (id, atMs) => atMs >= fromMs && isEarlier(id));
-  }
-  const alerted = all.flatMap(({ positions }, partition) =>
-    [...positions].flatMap(([id, position]) => {
-      const newest = newestOf(all, groupNameOf(id));
-      return isEarlier(id) && newest.timeMs > -Infinity && newest.partition === partition ? [position] : [];
-    }),
-  );
-  return { output, alerted };
+  const readOutput = async (): Promise<void> => {
+    for (const partition of all.keys())
+      await output.read(partition, fromMs, (id, atMs) => atMs >= fromMs && isEarlier(id));
+  };
+  const names = new Set(versions.map(({ id }) => nameOf(id)));
+  const isUnknown = (id: string): boolean => !names.has(nameOf(id));
+  const search = { ...options, fromMs: Math.min(fromMs, slowestOf(first)), checkpoints: all, isEarlier, isUnknown };
+  const [passes] = await Promise.all([readEarlierPasses(planned, search), readOutput()]);
+  return { output, passes };
 }

@@ -30,3 +30,9 @@ export function endTimesAmong(groups: readonly PlannedGroup[]): (series: Leaving
     return nextMs - dueMs <= (intervalMs === undefined ? LOOKBACK_MS : 2 * intervalMs) ? nextMs : dueMs;
   };
 }
+
+export function writesToHistory({ group, rules }: PlannedGroup, tenant: string, labels: readonly Label[]): boolean {
+  return (
+    isFor(group, tenant) && rules.some(({ rule, isInHistory }) => isInHistory === true && isRecordedAs(rule, labels))
+  );
+}

@@ -5,13 +5,13 @@ import type { Label } from '@tandem/prometheus/series';
 import { labelValue } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { FEDERATED_KIND } from '@tandem/records';
-import { groupNameOf, isFor, isRecordedAs, lastEvaluation, type PlannedGroup, rulesIdOf } from '@tandem/rules/groups';
+import { groupNameOf, isRecordedAs, lastEvaluation, type PlannedGroup, rulesIdOf } from '@tandem/rules/groups';
 import type { Position } from '@tandem/rules/lanes';
 import { entryOf } from '@tandem/runtime/maps';
 
 import { encodeRecorded } from '../../records/rollups.ts';
 import type { LogAccess } from '../../settings.ts';
-import { endTimesAmong } from './moved-series.ts';
+import { endTimesAmong, writesToHistory } from './moved-series.ts';
 import { type Last, readVisible } from './visible-series.ts';
 
 interface Removal {
@@ -41,7 +41,8 @@ export async function endRemovedGroups(access: LogAccess, removal: Removal): Pro
   for (const last of series) {
     const metric = labelValue(last.labels, METRIC_NAME);
     if (added.some((planned) => continues(planned, metric, last))) continue;
-    if (coming.some((planned) => recordsForReaders(planned, last))) continue;
+    // Until a rule that has moved runs again, its readers go on with its last results. A marker would end their alerts.
+    if (coming.some((planned) => writesToHistory(planned, last.tenant, last.labels))) continue;
     const intervalMs = intervalsMs.get(last.group);
     const dueMs = intervalMs === undefined ? removal.nowMs : last.timeMs + intervalMs;
     const nextMs = endOf({ tenant: last.tenant, labels: last.labels, dueMs, intervalMs });
@@ -67,13 +68,6 @@ function continues({ id, group, rules, historyLeaves }: PlannedGroup, metric: st
   if (rulesIdOf(id) === rulesIdOf(last.group)) return true;
   return (
     historyLeaves.length > 0 && rules.some(({ rule }) => rule.record === metric && isRecordedAs(rule, last.labels))
-  );
-}
-
-/** Until a rule that has moved runs again, its readers go on with its last results. A marker would end their alerts. */
-function recordsForReaders({ group, rules }: PlannedGroup, { tenant, labels }: Last): boolean {
-  return (
-    isFor(group, tenant) && rules.some(({ rule, isInHistory }) => isInHistory === true && isRecordedAs(rule, labels))
   );
 }
 

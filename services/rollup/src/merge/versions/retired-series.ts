@@ -16,8 +16,8 @@ export interface OldVersion {
   readonly lanes: readonly Pick<LaneOutcome, 'lane' | 'ended'>[];
   /** It is empty if they are not known. */
   readonly rules: readonly PlannedRule[];
-  /** The first evaluation that it does not have, Unix ms. */
-  readonly endMs: number;
+  /** Returns the first evaluation that it does not have in a lane, Unix ms. */
+  readonly endOf: (lane: Lane) => number;
 }
 
 /** The version that replaces a group. Its primary ends the series that it inherits. */
@@ -34,7 +34,7 @@ export interface Successor {
  * series, in any partition, its marker is dated 1 ms earlier so that the new sample supersedes it.
  */
 export function* retireSeries(
-  { lanes, rules, endMs }: OldVersion,
+  { lanes, rules, endOf: endOfOld }: OldVersion,
   configured: readonly PlannedGroup[],
   successor: Successor,
 ): Generator<readonly [Lane, Recorded], void, void> {
@@ -54,7 +54,7 @@ export function* retireSeries(
   const movedOf = new Map<string, readonly PlannedRule[]>();
   for (const { lane, ended: last } of lanes) {
     const tenant = tenantOf(lane);
-    const { timeMs, isRecorded } = endOfLane(lane, endMs, successor);
+    const { timeMs, isRecorded } = endOfLane(lane, endOfOld(lane), successor);
     const own = successor.output.filter((each) => each.lane === lane || [lane, each.lane].includes(tenant));
     const continued = own.flatMap((outcome) => (outcome.tenant === tenant ? outcome.elements : []));
     const continuedKeys = new Set(continued.map(({ labels }) => seriesKey(labels)));

@@ -1,6 +1,6 @@
 // After a restart with changed rules, only `rollups` knows the series of a group's old version.
 import { groupNameOf, lastEvaluation, type PlannedGroup } from '@tandem/rules/groups';
-import type { Position } from '@tandem/rules/lanes';
+import { type Lane, type Position, recordedTimeOf } from '@tandem/rules/lanes';
 import { groupBy } from '@tandem/runtime/maps';
 
 import type { LogAccess } from '../../settings.ts';
@@ -27,7 +27,10 @@ export async function readUnknownVersion(access: LogAccess, tick: FirstTick): Pr
   const stored = series.filter(({ isWithheld }) => !isWithheld);
   const byLane = groupBy(stored, ({ tenant, labels }) => laneOfResult(planned, tenant, labels));
   const lanes = Array.from(byLane, ([lane, own]) => ({ lane, ended: own.map(({ labels }) => labels) }));
-  // The first tick may be a subquery's step, or one that a new primary repeats.
-  const lastMs = Math.max(tick.timeMs - 1, ...Array.from(old.values(), ({ atMs }) => atMs));
-  return { lanes, rules: [], endMs: lastEvaluation(planned.group, lastMs) + planned.group.intervalMs };
+  const endOf = (lane: Lane): number => {
+    const recordedMs = Array.from(old.values(), (position) => recordedTimeOf(planned.laneScheme.adopt(position), lane));
+    // The first tick may be a subquery's step, or one that a new primary repeats.
+    return lastEvaluation(planned.group, Math.max(tick.timeMs - 1, ...recordedMs)) + planned.group.intervalMs;
+  };
+  return { lanes, rules: [], endOf };
 }
