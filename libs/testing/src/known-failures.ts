@@ -64,6 +64,16 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
       'fleet_wave at 390 s is lacking, and 377 in Prometheus',
     ],
   },
+  {
+    test: 'differential',
+    seed: 2_000_003_003,
+    subject: 'recording rules',
+    what: 'One reload edits a group and the next renames it 6 s later, while clusters lag. Two results are wrong.',
+    violations: [
+      'fleet_set0 at 510 s is 35, and 145 in Prometheus',
+      'fleet_set4 at 495 s is 864, and 974 in Prometheus',
+    ],
+  },
 ];
 
 export function knownFailuresOf(test: KnownFailure['test']): readonly KnownFailure[] {
