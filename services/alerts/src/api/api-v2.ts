@@ -1,7 +1,7 @@
 import { countValues, type JsonBody, readJson } from '@tandem/go/json';
 import type { HttpRequest, HttpResponse } from '@tandem/runtime/server';
 
-import { deleteAcknowledgements, getAcknowledgements, postAcknowledgements } from './acknowledgements.ts';
+import type * as Acknowledgements from './acknowledgements.ts';
 import type { Operation, OperationContext } from './backend.ts';
 import { type CorsPolicy, preflight, withApiHeaders } from './cors.ts';
 import { getAlerts, getGroups } from './get-alerts.ts';
@@ -26,7 +26,11 @@ const OPERATIONS: Partial<Record<string, Partial<Record<string, Operation>>>> = 
   '/alerts/groups': { GET: getGroups },
   '/silences': { GET: getSilences, POST: postSilence },
   [SILENCE_TEMPLATE]: { GET: getSilence, DELETE: deleteSilence },
-  '/tandem/acknowledgements': { GET: getAcknowledgements, POST: postAcknowledgements, DELETE: deleteAcknowledgements },
+  '/tandem/acknowledgements': {
+    GET: async (...args) => (await acknowledgements()).getAcknowledgements(...args),
+    POST: async (...args) => (await acknowledgements()).postAcknowledgements(...args),
+    DELETE: async (...args) => (await acknowledgements()).deleteAcknowledgements(...args),
+  },
 };
 
 /** Routes requests to the operations of API v2, and rejects invalid ones the way go-openapi does. */
@@ -106,4 +110,9 @@ const MAX_JSON_VALUES = 1_000_000;
 function checkBodySize(bytes: Buffer): HttpResponse | undefined {
   if (bytes.length <= MAX_JSON_VALUES || countValues(bytes) <= MAX_JSON_VALUES) return undefined;
   return messageResponse(400, `the body has more than ${MAX_JSON_VALUES} JSON values; send it in several requests`);
+}
+
+/** Their schemas need a library that would slow down every start. */
+function acknowledgements(): Promise<typeof Acknowledgements> {
+  return import('./acknowledgements.ts');
 }

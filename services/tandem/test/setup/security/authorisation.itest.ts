@@ -32,6 +32,7 @@ const USERS = usersYml('steerer', 'reader', 'sender');
 const ROLES = 'steering_users: [steerer], sending_users: [sender]';
 const ACTIONS = '/api/v1/console/actions/';
 const VIEWS = '/api/v1/console/views/';
+const ACKNOWLEDGEMENTS = '/api/v2/tandem/acknowledgements';
 const CROSS_SITE = { origin: 'https://other.example', 'sec-fetch-site': 'cross-site' };
 
 interface Request {
@@ -68,6 +69,13 @@ function newPoint(): Request {
   });
 }
 
+/** Posts an alert, and returns a filter for it. */
+async function newAlert(url: string): Promise<string> {
+  const alertname = `Taken${performance.now()}`;
+  await statusOf(url, posting('/api/v2/alerts', [{ labels: { alertname } }]), signedIn('sender'));
+  return `alertname="${alertname}"`;
+}
+
 async function untilReady(url: string): Promise<void> {
   await until(() => httpOk(`${url}/-/ready`, signedIn('sender')), { what: 'readiness' });
 }
@@ -92,6 +100,18 @@ const CHANGES: Readonly<Record<string, Change>> = {
       const { path: where, ...init } = newSilence();
       const { text } = await call(url + where, { ...init, headers: { ...JSON_TYPE, ...signedIn('steerer') } });
       return { method: 'DELETE', path: `/api/v2/silence/${(JSON.parse(text) as { silenceID: string }).silenceID}` };
+    },
+  },
+  [`POST ${ACKNOWLEDGEMENTS}`]: {
+    request: async (url) => posting(ACKNOWLEDGEMENTS, { filter: [await newAlert(url)], by: 'steerer' }),
+  },
+  [`DELETE ${ACKNOWLEDGEMENTS}`]: {
+    request: async (url) => {
+      const filter = await newAlert(url);
+      const taking = posting(ACKNOWLEDGEMENTS, { filter: [filter], by: 'steerer' });
+      await statusOf(url, taking, signedIn('steerer'));
+      // It keeps the body, because a forged post to this path can do nothing without one.
+      return { ...taking, method: 'DELETE', path: `${ACKNOWLEDGEMENTS}?filter=${encodeURIComponent(filter)}` };
     },
   },
   'POST /-/reload': { request: () => ({ method: 'POST', path: '/-/reload' }) },
