@@ -10,7 +10,7 @@ import { forwardSection } from '../../src/config/index.ts';
 import { targetSettings } from '../../src/config/target.ts';
 import { FORWARD_METRICS } from '../../src/metrics.ts';
 import type { WriteClient } from '../../src/observer.ts';
-import { TargetForwarder } from '../../src/target-forwarder.ts';
+import { TargetForwarder, type TargetForwarderOptions } from '../../src/target-forwarder.ts';
 import { pass, useFakeClock } from '../queue/rig.ts';
 import { FAILED } from '../queue/store.ts';
 import { PARTITIONS, Sender } from './pods.ts';
@@ -22,9 +22,13 @@ export const START_MS = Date.UTC(2026, 0, 1);
 /** The entry of the manual. */
 export const WEB = { aggregate: [{ match: ['{job="web"}'], without: ['pod'] }] };
 
+type Metrics = TargetForwarderOptions['metrics'];
+
 interface Instance {
   readonly log: MemoryLog;
   readonly forwarder: TargetForwarder;
+  /** It ends with the instance, as the gauge of a process that is killed does. */
+  readonly rawMetrics: Metrics['rawMetrics'];
   isDead: boolean;
 }
 
@@ -36,6 +40,10 @@ export function ms(second: number): number {
 /** Whether a series is a raw one. */
 function isOfPod({ pod }: Labels): boolean {
   return pod?.startsWith('tandem-late-') === false;
+}
+
+function newMetrics(): Metrics {
+  return createMetrics({ version: 'test', processMetrics: false }).instruments(FORWARD_METRICS);
 }
 
 const open = new Set<Site>();
@@ -62,7 +70,7 @@ export class Site {
   budget = new MemoryBudget();
   readonly overBudget = new Set<OverBudget>();
   clusterLabel = 'cluster';
-  readonly #metrics = createMetrics({ version: 'test', processMetrics: false }).instruments(FORWARD_METRICS);
+  readonly #metrics = newMetrics();
   readonly #instances: Instance[] = [];
 
   constructor() {
@@ -151,7 +159,8 @@ export class Site {
   /** Returns why metrics are sent raw, by their names, as `doctor` learns it. */
   async misfits(): Promise<Record<string, unknown>> {
     for (const { forwarder } of this.#instances) forwarder.collect();
-    const { values } = await this.#metrics.rawMetrics.get();
+    const gauges = await Promise.all(this.#instances.map(({ rawMetrics }) => rawMetrics.get()));
+    const values = gauges.flatMap((gauge) => gauge.values);
     return Object.fromEntries(values.map(({ labels }) => [String(labels.metric), labels.reason]));
   }
 
@@ -188,6 +197,7 @@ export class Site {
       return () => void this.overBudget.delete(metric);
     };
     const topics = { deduped: 'deduped', aggregates: 'aggregates', forms: 'aggregate-forms', layout: 'layout' };
+    const { rawMetrics } = newMetrics();
     const forwarder = new TargetForwarder({
       target,
       id: target.name,
@@ -206,12 +216,12 @@ export class Site {
         maxRecordBytes: 1 << 20,
         maxDecodedBytes: 1 << 24,
       },
-      metrics: this.#metrics,
+      metrics: { ...this.#metrics, rawMetrics },
       logger: { ...NO_LOGGER, warn: (_fields: object, message: string) => void this.warnings.push(message) },
       now: () => Date.now(),
       busyMs: () => 0,
     });
-    const instance: Instance = { log, forwarder, isDead: false };
+    const instance: Instance = { log, forwarder, rawMetrics, isDead: false };
     return instance;
   }
 }
