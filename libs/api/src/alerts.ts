@@ -209,7 +209,7 @@ export interface SilenceDraft {
   readonly duration: string;
   /** A user who has logged in cannot choose it. */
   readonly createdBy?: string;
-  /** It stands before the login, or else takes the place of `createdBy`. */
+  /** The person's own name. The server writes it before their login, or in place of `createdBy` if they have none. */
   readonly name?: string;
   readonly comment: string;
 }

@@ -1,6 +1,6 @@
 import type { Program } from '@tandem/testing';
 
-/** Telegraf with only the plugins of the manual's recipes. */
+/** The tests build Telegraf with only those plugins that the manual's recipes use. */
 export const TELEGRAF: Program = {
   binary: 'telegraf',
   goBuild: {

@@ -61,7 +61,7 @@ export class MemberTable {
     return [...this.#byName].filter(([, { seenAtMs }]) => !this.#isLive(seenAtMs, logTimeMs)).map(([name]) => name);
   }
 
-  /** Returns the names of the members whose last heartbeat is as far from a time as the retention. */
+  /** Returns the members whose last heartbeat lies at least `retentionMs` before `logTimeMs`, or that far after it. */
   pastRetention(logTimeMs: number, retentionMs: number): readonly string[] {
     return [...this.#byName]
       .filter(([, { seenAtMs }]) => Math.abs(logTimeMs - seenAtMs) >= retentionMs)

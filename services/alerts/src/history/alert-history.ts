@@ -68,7 +68,7 @@ export class AlertHistory {
     };
   }
 
-  /** Joins a record with its episode. Every instance writes the same news, so a repetition changes nothing. */
+  /** Adds what a record says to its episode. Several instances may write the same record, and only the first counts. */
   add(record: Episode, appendedAtMs: number, table: FactTable): void {
     const { startsAtMs, seenAtMs } = record;
     const endsAtMs = record.endsAtMs ?? NaN;

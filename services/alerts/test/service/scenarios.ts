@@ -141,7 +141,7 @@ function live(
   if (backAfterMs !== undefined) cluster.time.after(killedAtMs + backAfterMs, start);
 }
 
-/** Reposts an alert to the live instances until it resolves, as Prometheus does. Notes their names in `takers`. */
+/** Posts an alert again and again until it resolves, as Prometheus does. Adds each instance that takes it to `takers`. */
 function postUntilOver(
   cluster: SimulatedCluster,
   actors: ReadonlyMap<number, Process>,

@@ -21,7 +21,7 @@ export interface ObservedRecord {
   readonly isResumed?: boolean;
   /** The sender of another cluster has scraped its series. */
   readonly isGuest?: boolean;
-  /** The operator has declared its cluster's name to be only a label. */
+  /** Whether `dedup.names` says that this record's cluster label names no cluster, so that its silence pages nobody. */
   readonly isLabel?: boolean;
   /** Its header `targets`. Few records need it parsed. */
   readonly targets?: string | undefined;

@@ -206,7 +206,7 @@ export class PendingEvaluations {
     return { complete: complete.map((evaluation) => ({ ...evaluation, dueAtMs })), skipped };
   }
 
-  /** Returns the evaluations of the lanes that have waited for their turn, and may now go on. */
+  /** Looks again at each lane that was held back, and returns the evaluations that rollup can now complete. */
   resume(): readonly CompleteEvaluation[] {
     if (this.#heldBack.size === 0) return [];
     const lanes = [...this.#heldBack];
