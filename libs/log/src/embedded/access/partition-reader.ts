@@ -8,7 +8,7 @@ import { endOfRead } from '../../read.ts';
 import type { LogRecord, RecordBatch } from '../../record.ts';
 import { decodeRecord } from '../files/record-codec.ts';
 import type { Entry, Segment } from '../files/segment.ts';
-import { hasOwnBuffer } from '../files/slab.ts';
+import { buffersOf, Slab } from '../files/slab.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { ChangeFeed } from './change-feed.ts';
 import type { DamageRegister } from './damage-register.ts';
@@ -152,6 +152,8 @@ export class PartitionReader {
     let expected: number | undefined;
     let bytes = 0;
     const segments = new Set<Segment>();
+    // What is freed after this batch must share its buffers with no other.
+    const slab = request.isTransient === true ? new Slab() : undefined;
     for (const entry of contents.partition(key).entries(Math.max(from, start))) {
       const { offset } = entry;
       if (offset >= limit || offset !== (expected ?? offset)) break;
@@ -163,7 +165,7 @@ export class PartitionReader {
       segments.add(entry.segment);
       const isOver = bytes > maxBytes || segments.size > MAX_BATCH_SEGMENTS;
       const isFull = isOver && records.length + damaged.length > 0;
-      const stored = isFull ? undefined : entry.segment.read(entry);
+      const stored = isFull ? undefined : entry.segment.read(entry, slab);
       if (stored !== undefined) records.push(decodeRecord(stored, offset, entry.timeMs));
       else if (isFull || records.length > 0) return { ...found, nextOffset: offset };
       else damaged.push(entry);
@@ -174,7 +176,7 @@ export class PartitionReader {
 }
 
 function freeValues({ records }: RecordBatch): void {
-  freeBuffers(records.flatMap(({ value }) => (value !== null && hasOwnBuffer(value) ? [value.buffer] : [])));
+  freeBuffers(buffersOf(records.flatMap(({ value }) => (value === null ? [] : [value]))));
 }
 
 interface StoredRecords extends Pick<RecordBatch, 'records' | 'nextOffset' | 'end'> {

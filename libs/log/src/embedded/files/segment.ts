@@ -46,7 +46,7 @@ export interface SegmentFolder {
 /** The number of indexed segments whose entries stay in memory. */
 const CACHED_SEGMENTS = 12;
 const cached = new Set<Segment>();
-const slab = new Slab();
+const sharedSlab = new Slab();
 /** Lets go of the file that was opened last. */
 let releaseLast: (() => void) | undefined;
 
@@ -137,7 +137,7 @@ export class Segment {
    *
    * @throws {SegmentReplaced}
    */
-  read({ position, length, crc }: Entry): Buffer | undefined {
+  read({ position, length, crc }: Entry, slab = sharedSlab): Buffer | undefined {
     const fd = this.#open();
     if (fd === undefined) return undefined;
     const stored = slab.reserve(length);

@@ -29,9 +29,9 @@ export class Slab {
   }
 }
 
-/** Whether a value that was read into room from a slab has a buffer to itself. */
-export function hasOwnBuffer({ length }: Uint8Array): boolean {
-  return length > LARGE_BYTES;
+/** Returns the buffers of values that were read into room from a slab, apart from Node's pool. */
+export function buffersOf(values: readonly Uint8Array[]): readonly ArrayBufferLike[] {
+  return [...new Set(values.flatMap(({ length, buffer }) => (length > SMALL_BYTES ? [buffer] : [])))];
 }
 
 /** Returns the same bytes, or a copy if keeping them would pin more memory than a value that was read into a slab. */

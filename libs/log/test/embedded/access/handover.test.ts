@@ -53,7 +53,7 @@ test('a transient value is freed once it is stored, and its readers still get it
   expect([value.length, (await next())[0]?.value?.length]).toEqual([0, 200_000]);
 });
 
-test('a transient read frees the large values that it alone has, once it moves on', async () => {
+test('a transient read frees the values that it alone has, once it moves on', async () => {
   const next = await tail({ isTransient: true });
   await append([Buffer.alloc(200_000)]);
   const records = [...(await next())];
@@ -63,7 +63,16 @@ test('a transient read frees the large values that it alone has, once it moves o
   const lengths = (): readonly unknown[] => records.map(({ value }) => value?.length);
   expect(lengths()).toEqual([200_000, 50_000, 200_000]);
   await Promise.all([next(), append([Buffer.from('last')])]);
-  expect(lengths()).toEqual([200_000, 50_000, 0]);
+  expect(lengths()).toEqual([200_000, 0, 0]);
+});
+
+test('a transient read frees nothing that another one has read from the same file', async () => {
+  await log.append([{ topic, partition: 0, key: null, value: Buffer.alloc(50_000), isTransient: true }]);
+  const kept: LogRecord[] = [];
+  for (const isTransient of [false, true, false])
+    for await (const { records } of log.read({ topic, partition: 0, from: 0, until: 1, isTransient }))
+      kept.push(...records);
+  expect(kept.map(({ value }) => value?.length)).toEqual([50_000, 0, 50_000]);
 });
 
 test('a value that is a small part of its buffer does not pin that buffer', async () => {

@@ -217,11 +217,16 @@ export function borrowLog(bridge: Bridge<LogOwner>): SharedLog {
       const end = (): void => bridge.tell('endRead', id);
       bridge.tell('openRead', id, request);
       signal?.addEventListener('abort', end, { once: true });
+      const next = (): Promise<(RecordBatch & Moved) | undefined> => bridge.call('nextBatch', id);
       try {
-        for (let batch = await bridge.call('nextBatch', id); batch; batch = await bridge.call('nextBatch', id)) {
+        for (let batch = await next(); batch !== undefined;) {
           if (signal?.aborted) return;
+          // In a replay, the main thread reads the next batch while this one works.
+          const ahead = request.isTransient === true && batch.nextOffset < batch.end ? next() : undefined;
+          ahead?.catch(() => undefined);
           yield batch;
           if (request.isTransient === true) freeBuffers(batch.moved);
+          batch = await (ahead ?? next());
         }
       } finally {
         signal?.removeEventListener('abort', end);

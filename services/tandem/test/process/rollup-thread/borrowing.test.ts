@@ -78,6 +78,26 @@ test('transient bytes leave the thread with their commit, and when their reader 
   expect([value.length, ...seen]).toEqual([0, [5, 6, 7], 0, [5, 6, 7], 3]);
 });
 
+test('a replay has its next batch on the way while it works on one, and gets each record once', async () => {
+  const values = [1, 2, 3].map((byte) => new Uint8Array(100).fill(byte));
+  await log.append(values.map((value) => ({ topic: INPUT, partition: 0, key: null, value })));
+  let lent = 0;
+  const read = log.read.bind(log);
+  log.read = async function* (request) {
+    for await (const batch of read(request)) {
+      lent++;
+      yield batch;
+    }
+  };
+  const request = { topic: INPUT, partition: 0, from: 0, until: 3, maxBatchBytes: 100, isTransient: true };
+  const seen: unknown[] = [];
+  for await (const { records } of borrowLog(thread).read(request)) {
+    await until(() => lent === Math.min(3, seen.length + 2), { what: 'the next batch' });
+    seen.push(records[0]?.value?.slice());
+  }
+  expect(seen).toEqual(values);
+});
+
 test('a borrowed read that waits for records ends with its signal', async () => {
   const ending = new AbortController();
   const batches = borrowLog(thread).read({ topic: INPUT, partition: 0, from: 0, signal: ending.signal });
