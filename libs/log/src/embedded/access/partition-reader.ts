@@ -13,6 +13,7 @@ import type { Journal } from '../journal/journal.ts';
 import type { ChangeFeed } from './change-feed.ts';
 import type { DamageRegister } from './damage-register.ts';
 import { type Handover, Inbox } from './handover.ts';
+import { readAhead } from './read-ahead.ts';
 import { checkedKey, topicOf } from './topic-catalogue.ts';
 
 const DEFAULT_BATCH_BYTES = 4 * 1_048_576;
@@ -117,9 +118,16 @@ export class PartitionReader {
     const { topic, partition, maxBatchBytes = DEFAULT_BATCH_BYTES } = request;
     const { journal, damage } = this.#options;
     const maxBytes = from === request.from ? Math.min(maxBatchBytes, SMALL_BATCH_BYTES) : maxBatchBytes;
+    // What is freed after this batch must share its buffers with no other.
+    const slab = request.isTransient === true ? new Slab() : undefined;
+    const isLarge = maxBytes > SMALL_BATCH_BYTES;
+    const range = { from, until, maxBytes };
+    const backlog = isLarge ? await journal.reading(() => this.#fullBatch(request, range)) : [];
+    const fetched = backlog.length === 0 ? undefined : await readAhead(backlog, slab);
+    const bytesOf = (entry: Entry): Buffer | undefined => entry.segment.read(entry, slab, fetched?.get(entry.offset));
     const read = (): Promise<StoredRecords> | undefined =>
-      signal.aborted ? undefined : journal.reading(() => this.#readRecords(request, from, until, maxBytes));
-    const found = await (maxBytes > SMALL_BATCH_BYTES ? inTurn(read) : read());
+      signal.aborted ? undefined : journal.reading(() => this.#readRecords(request, range, bytesOf));
+    const found = await (isLarge ? inTurn(read) : read());
     if (found === undefined) return undefined;
     const { records, damaged, nextOffset, end } = found;
     damage.reportRecords(damaged);
@@ -138,8 +146,28 @@ export class PartitionReader {
     };
   }
 
+  /** Lists the next batch if the partition has more than that. A reader at its end finds everything in the page cache. */
+  #fullBatch(request: ReadRequest, { from, until, maxBytes }: BatchRange): readonly Entry[] {
+    const { contents } = this.#options.journal;
+    const { start } = this.bounds(request);
+    const entries: Entry[] = [];
+    const segments = new Set<Segment>();
+    let bytes = 0;
+    for (const entry of contents.partition(checkedKey(contents.rows, request)).entries(Math.max(from, start))) {
+      if (entry.offset >= until || segments.add(entry.segment).size > MAX_BATCH_SEGMENTS) break;
+      bytes += entry.length;
+      if (bytes > maxBytes) return entries;
+      entries.push(entry);
+    }
+    return [];
+  }
+
   /** Whatever is lost comes before the first record, so the batch ends where the next loss begins. */
-  #readRecords(request: ReadRequest, from: number, until: number, maxBytes: number): StoredRecords {
+  #readRecords(
+    request: ReadRequest,
+    { from, until, maxBytes }: BatchRange,
+    bytesOf: (entry: Entry) => Buffer | undefined,
+  ): StoredRecords {
     const { journal, isExpired } = this.#options;
     const { contents } = journal;
     const { start, end } = this.bounds(request);
@@ -152,8 +180,6 @@ export class PartitionReader {
     let expected: number | undefined;
     let bytes = 0;
     const segments = new Set<Segment>();
-    // What is freed after this batch must share its buffers with no other.
-    const slab = request.isTransient === true ? new Slab() : undefined;
     for (const entry of contents.partition(key).entries(Math.max(from, start))) {
       const { offset } = entry;
       if (offset >= limit || offset !== (expected ?? offset)) break;
@@ -165,7 +191,7 @@ export class PartitionReader {
       segments.add(entry.segment);
       const isOver = bytes > maxBytes || segments.size > MAX_BATCH_SEGMENTS;
       const isFull = isOver && records.length + damaged.length > 0;
-      const stored = isFull ? undefined : entry.segment.read(entry, slab);
+      const stored = isFull ? undefined : bytesOf(entry);
       if (stored !== undefined) records.push(decodeRecord(stored, offset, entry.timeMs));
       else if (isFull || records.length > 0) return { ...found, nextOffset: offset };
       else damaged.push(entry);
@@ -177,6 +203,12 @@ export class PartitionReader {
 
 function freeValues({ records }: RecordBatch): void {
   freeBuffers(buffersOf(records.flatMap(({ value }) => (value === null ? [] : [value]))));
+}
+
+interface BatchRange {
+  readonly from: number;
+  readonly until: number;
+  readonly maxBytes: number;
 }
 
 interface StoredRecords extends Pick<RecordBatch, 'records' | 'nextOffset' | 'end'> {

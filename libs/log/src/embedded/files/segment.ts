@@ -1,5 +1,6 @@
-import { closeSync, fstatSync, openSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, read } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 
 import { crc32c } from '@node-rs/crc32';
 
@@ -47,6 +48,7 @@ export interface SegmentFolder {
 const CACHED_SEGMENTS = 12;
 const cached = new Set<Segment>();
 const sharedSlab = new Slab();
+const readLater = promisify(read);
 /** Lets go of the file that was opened last. */
 let releaseLast: (() => void) | undefined;
 
@@ -135,13 +137,30 @@ export class Segment {
   /**
    * Returns a record as it was stored, or `undefined` if it is damaged.
    *
+   * @param fetched what `fetch` has returned for it
    * @throws {SegmentReplaced}
    */
-  read({ position, length, crc }: Entry, slab = sharedSlab): Buffer | undefined {
+  read({ position, length, crc }: Entry, slab = sharedSlab, fetched?: Buffer): Buffer | undefined {
+    if (fetched?.length === length && crc32c(fetched) === crc) return fetched;
     const fd = this.#open();
     if (fd === undefined) return undefined;
     const stored = slab.reserve(length);
     return readAt(fd, stored, position) === length && crc32c(stored) === crc ? stored : undefined;
+  }
+
+  /** Reads a record's bytes on the thread pool. It returns `undefined` for any failure, and leaves that to `read`. */
+  async fetch({ position, length }: Entry, slab = sharedSlab): Promise<Buffer | undefined> {
+    let release: (() => void) | undefined;
+    try {
+      release = this.hold();
+      if (this.#fd === undefined) return undefined;
+      const { buffer, bytesRead } = await readLater(this.#fd, slab.reserve(length), 0, length, position);
+      return bytesRead === length ? buffer : undefined;
+    } catch {
+      return undefined;
+    } finally {
+      release?.();
+    }
   }
 
   /** Takes up the index that another process has written, if there is one. It has the entries from then on. */

@@ -1,0 +1,55 @@
+// Finds the samples with which a counter would fall or leap only because another replica gave it its last value.
+import { CLOCKS_APART_MS, type SeriesTable } from '@tandem/prometheus/series';
+
+import type { Part } from '../sent/part.ts';
+
+/** One value of a series. */
+interface Reading {
+  readonly row: number;
+  readonly timestampMs: number;
+  readonly value: number;
+}
+
+/** What one replica has read of some series, which shows their true resets and their pace. */
+export class OwnReadings {
+  readonly #table: SeriesTable;
+  /** By row, oldest first. */
+  readonly #readings: ReadonlyMap<number, Reading[]>;
+
+  constructor(table: SeriesTable, parts: readonly Part[], replica: string, rows: readonly number[]) {
+    this.#table = table;
+    this.#readings = new Map(rows.map((row) => [row, []]));
+    for (const part of parts.filter(({ piece }) => piece.sent.replica === replica)) {
+      const { piece } = part;
+      for (let n = 0; n < part.length; n++) {
+        const at = part.index(n);
+        const row = piece.row(at);
+        if (!piece.isStale(at))
+          this.#readings.get(row)?.push({ row, timestampMs: piece.timestampMs(at), value: piece.value(at) });
+      }
+    }
+    for (const readings of this.#readings.values()) readings.sort((a, b) => a.timestampMs - b.timestampMs);
+  }
+
+  /** Checks whether a reading is below the output although the replica has seen its series only rise since before. */
+  fallsFalsely({ row, timestampMs, value }: Reading): boolean {
+    const lastMs = this.#table.lastMs(row);
+    if (!(value < this.#table.value(row)) || timestampMs - lastMs > CLOCKS_APART_MS) return false;
+    const earlier = (this.#readings.get(row) ?? []).filter((reading) => reading.timestampMs <= timestampMs);
+    const onlyRises = earlier.every((reading, at) => reading.value >= (earlier[at - 1]?.value ?? -Infinity));
+    return onlyRises && earlier.some((reading) => reading.timestampMs <= lastMs);
+  }
+
+  /** Checks whether a reading is further above the output than the replica has ever seen its series rise. */
+  leaps({ row, timestampMs, value }: Reading): boolean {
+    const readings = this.#readings.get(row) ?? [];
+    let pace = 0;
+    for (const [at, after] of readings.entries()) {
+      const before = readings[at - 1];
+      if (before !== undefined && after.timestampMs > before.timestampMs)
+        pace = Math.max(pace, (after.value - before.value) / (after.timestampMs - before.timestampMs));
+    }
+    const spanMs = timestampMs - this.#table.lastMs(row) + CLOCKS_APART_MS;
+    return pace > 0 && value - this.#table.value(row) > pace * spanMs;
+  }
+}
