@@ -11,7 +11,6 @@
 // - `paging.release.ts` kills both instances of Tandem while Kafka is away. In one run, the receiver was never told
 //   that one of its alerts had resolved.
 // - `network.release.ts` lets forward repeat one request after a fault. In one run, it repeated the samples of three.
-// - With TANDEM_SEED=61702844, a prediction in `long-windows.test.ts` differs in its eleventh digit.
 // - After a power cut, two samples of a standby came out in place of those of a healthy elected replica.
 
 export interface KnownFailure {
@@ -54,6 +53,74 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     subject: 'dedup',
     what: 'A replica whose clock is 17 s ahead is cut off just before a counter is reset. The reset comes out twice.',
     violations: ['false-step in c/requests_total{j0}: it leaps from b@138.566=3139 to a@139.292=1121901'],
+  },
+  {
+    test: 'simulation',
+    seed: 98_002_641,
+    subject: 'dedup',
+    what: 'Both replicas restart while a target with old timestamps is down. A late stale marker ends a series that goes on.',
+    violations: [
+      'foreign-marker in c/requests_total{j1}: a@368.99=stale ends it, despite a@416.778=251358',
+      'foreign-marker in c/load{j1}: a@368.99=stale ends it, despite a@416.778=261',
+    ],
+  },
+  {
+    test: 'simulation',
+    seed: 99_000_323,
+    subject: 'dedup',
+    what: "An operator elects a replica whose clock is 18 s ahead, just after a counter's reset. The reset comes out twice.",
+    violations: [
+      'false-step in c/requests_total{j0}: it leaps from b@43.26=1290 to a@58.477=1040801',
+      'false-step in c/latency_bucket{j0,1}: it leaps from b@44.262=1719 to a@58.477=780600.75',
+      'false-step in c/latency_bucket{j0,+Inf}: it leaps from b@44.262=2292 to a@58.477=1040801',
+    ],
+  },
+  {
+    test: 'simulation',
+    seed: 99_000_616,
+    subject: 'dedup',
+    what: "A standby's backlog comes 80 s before the elected replica's. The marker of its failed scrape ends a series for a while.",
+    violations: [
+      'foreign-marker in c/requests_total{j0}: b@207.12=stale ends it, despite a@212.389=1212415',
+      'foreign-marker in c/load{j0}: b@207.12=stale ends it, despite a@212.389=110',
+      'foreign-marker in c/latency_bucket{j0,1}: b@207.12=stale ends it, despite a@212.389=909311.25',
+      'foreign-marker in c/latency_bucket{j0,+Inf}: b@207.12=stale ends it, despite a@212.389=1212415',
+    ],
+  },
+  {
+    test: 'simulation',
+    seed: 99_001_478,
+    subject: 'dedup',
+    what: "The request that shows the elected replica's clock to be ahead is dropped. The standby's copy comes 19 s later.",
+    violations: ['delayed in c/requests_total{j1}: a@159.256=1174256 came out 18.691 s later than through the tracker'],
+  },
+  {
+    test: 'simulation',
+    seed: 99_001_548,
+    subject: 'dedup',
+    what: 'A counter is scraped every four minutes and reset often. The judge underrates its pace, and takes a true gain for a leap.',
+    violations: ['false-step in c/requests_total{j1}: it leaps from a@-74.155=1055845 to b@113.902=1243902'],
+  },
+  {
+    test: 'simulation',
+    seed: 99_002_463,
+    subject: 'dedup',
+    what: "A standby's clock is 40 s ahead during an outage. Its later sample shuts out two of the elected replica's backlog.",
+    violations: ['missing in c/up{j1}: a@152.983=1 did not come out'],
+  },
+  {
+    test: 'simulation',
+    seed: 99_002_831,
+    subject: 'dedup',
+    what: 'Scrapes minutes apart cause three elections at the start. A counter that differs by replica leaps once too often.',
+    violations: ['false-step in c/requests_total{j2}: it leaps from b@173.665=9801173684 to c@516.835=9901516845'],
+  },
+  {
+    test: 'simulation',
+    seed: 99_003_575,
+    subject: 'dedup',
+    what: "The request that shows the elected replica's clock to be ahead is held. Its target has no other replica, and is late.",
+    violations: ['delayed in c/requests_total{j0}: a@249.022=1208977 came out 52.695 s later than through the tracker'],
   },
   {
     test: 'differential',

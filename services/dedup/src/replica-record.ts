@@ -44,16 +44,18 @@ export function tableKeyOf(key: Uint8Array | null): string {
  * Converts a record's headers and size into an election input. Returns `undefined` for a non-HA record.
  *
  * @param timestampMs the partition's clock at the record, Unix ms
+ * @param valueBytes the size of its value, if it has been read without that
  */
 export function judgedRecord(
   { value }: Pick<LogRecord, 'value'>,
   headers: SamplesHeaders,
   timestampMs: number,
+  valueBytes = value?.length ?? 0,
 ): JudgedRecord | undefined {
   const { tenant, pair, span, samples, upSamples = 0, downSamples = 0 } = headers;
   if (pair === undefined || !isElectable(pair.replica)) return undefined;
   const clusterId = clusterIdOf(tenant, pair.cluster);
-  const sizeBytes = headers.snappyBytes ?? value?.length ?? 0;
+  const sizeBytes = headers.snappyBytes ?? valueBytes;
   const sent = { replica: pair.replica, isResumed: headers.resumed === true };
   const origin = { isGuest: pair.isGuest === true, isLabel: headers.isLabel === true, targets: headers.targets };
   return { tenant, clusterId, timestampMs, samples, sizeBytes, upSamples, downSamples, ...sent, ...origin, ...span };

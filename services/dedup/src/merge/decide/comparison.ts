@@ -86,8 +86,8 @@ export class Comparison {
   /** The time of the source's last scrape with data, and those of all the new replica's. */
   readonly #dataMs: number = -Infinity;
   readonly #answeredMs = new Set<number>();
-  /** Whether the new replica sent the cohort so long ago that all its queues have come. */
-  readonly #hasEarlier: boolean;
+  /** The newest time that the new replica sent of the cohort so long ago that all its queues have come, or −∞. */
+  readonly #settledMs: number;
   readonly #mayOvertake: boolean;
   /** Whether a copy has long had a rising series that the other lacks. */
   readonly #hasOwnSeries = { old: false, fresh: false };
@@ -110,9 +110,8 @@ export class Comparison {
     }
     this.#skewMs = lagsMs.old + lagsMs.fresh + LATENCY_MS;
     const earlyMs = view.situation.nowMs - QUEUES_APART_MS;
-    this.#hasEarlier = parts.some(
-      ({ piece: { sent } }) => sent.replica === choice.replica && sent.arrivedMs <= earlyMs,
-    );
+    const settled = parts.filter(({ piece: { sent } }) => sent.replica === choice.replica && sent.arrivedMs <= earlyMs);
+    this.#settledMs = settled.reduce((newestMs, { untilMs }) => Math.max(newestMs, untilMs), -Infinity);
     forEachSeries(parts, { sample: (part, piece, at) => this.#read(part, piece, at), end: (row) => this.#judge(row) });
   }
 
@@ -222,7 +221,9 @@ export class Comparison {
   get #isAbsentForGood(): boolean {
     const { emitted } = this.#move;
     const { old, isHad, isSent, endedMs } = this.#trace;
-    if (!isSent) return this.#hasEarlier && old.fromMs < emitted.lastMs - emitted.intervalMs / 2;
+    // What it sent before a pause says nothing about a series that has begun since.
+    const hasLeftItOut = this.#settledMs > old.fromMs - (emitted.intervalMs || Infinity);
+    if (!isSent) return hasLeftItOut && old.fromMs < emitted.lastMs - emitted.intervalMs / 2;
     // The markers of a failed scrape say nothing about the next one.
     return !isHad && [...this.#answeredMs].some((timeMs) => isOfScrape(endedMs, timeMs));
   }
@@ -237,7 +238,7 @@ export class Comparison {
   }
 
   #addWitness(): void {
-    const { old, fresh, piece, position } = this.#trace;
+    const { old, fresh, piece, position, isHad } = this.#trace;
     if (piece === undefined || old.untilMs === -Infinity) return;
     // A counter that is reset twice in a row looks like a gauge, but must not leap either.
     if ((old.isGauge || fresh.isGauge) && this.#distance(false) !== 'far') return;
@@ -246,7 +247,9 @@ export class Comparison {
     const unpaced =
       fresh.fromMs === fresh.untilMs && fresh.untilMs < old.fromMs && fresh.last > old.last ? 'crosses' : undefined;
     const distance = old.pace + fresh.pace > 0 ? this.#distance(onlyRises) : unpaced;
-    const hasMoved = fresh.untilMs > old.untilMs && fresh.last !== old.last;
+    // A series that has ended says nothing about when a later scrape was taken.
+    const isOver = !isHad && fresh.untilMs < this.#move.choice.scrape.timeMs;
+    const hasMoved = !isOver && fresh.untilMs > old.untilMs && fresh.last !== old.last;
     if (distance === undefined && !hasMoved) return;
     const looksLikeCounter = onlyRises && old.rises >= RISES && fresh.rises >= RISES;
     this.#witnesses.push({
@@ -261,7 +264,9 @@ export class Comparison {
 
   #distance(onlyRises: boolean): Witness['distance'] {
     const { old, fresh } = this.#trace;
-    if (isFarBelow(old, fresh) || isFarBelow(fresh, old)) return 'far';
+    // Nothing depends on a fill, so it needs more than a guess to make a counter fall.
+    const isElected = this.#move.choice.replica === this.#move.view.situation.elected;
+    if (isFarBelow(old, fresh) || isFarBelow(fresh, old, isElected)) return 'far';
     return onlyRises && (this.#isAhead(old, fresh) || this.#isAhead(fresh, old)) ? 'crosses' : 'near';
   }
 

@@ -75,11 +75,15 @@ export class Values {
   }
 }
 
-/** Checks whether one copy of a counter is further below the other than their times, or a reset between them, explain. */
-export function isFarBelow(low: Values, high: Values): boolean {
+/**
+ * Checks whether one copy of a counter is further below the other than their times explain.
+ *
+ * @param assumesReset whether a reset between the copies, which neither shows, may explain it too
+ */
+export function isFarBelow(low: Values, high: Values, assumesReset = true): boolean {
   const betweenMs = Math.max(0, low.fromMs - high.untilMs, high.fromMs - low.untilMs);
   const slack = (CLOCKS_APART_MS + betweenMs) * Math.max(low.pace, high.pace);
-  const mayBeReset = low.fromMs > high.untilMs && low.least <= slack;
+  const mayBeReset = assumesReset && low.fromMs > high.untilMs && low.least <= slack;
   return !mayBeReset && high.least > low.most + slack;
 }
 

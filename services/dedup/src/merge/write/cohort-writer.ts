@@ -14,6 +14,7 @@ import type { Listed } from '../sent/listed.ts';
 import type { Piece } from '../sent/piece.ts';
 import { mayReorder, electedHeldFromMs, isBacklog, isOfScrape, isOvertaking, progressOf } from '../situation.ts';
 import { BATCHES_MS, BEAT_MS } from '../waits.ts';
+import { OwnReadings } from './counter-steps.ts';
 import type { Cause, Emission } from './emission.ts';
 import { followsOutput, mayFall } from './plain-way.ts';
 
@@ -85,7 +86,7 @@ export class CohortWriter {
     const offered = await this.#withoutNewCounters(this.#pick(take, emitted), take);
     // The standby's scrape was chosen and compared without those, so it has to be offered again.
     if ((await this.#releaseBefore(offered, take, emitted)) > 0) return true;
-    const picks = await this.#withoutDips(offered, take, emitted);
+    const picks = await this.#withoutFalseSteps(await this.#withoutDips(offered, take, emitted), take);
     if (picks.length === 0) return false;
     const { view } = this.#moment;
     const { table, situation } = view;
@@ -159,7 +160,8 @@ export class CohortWriter {
     emitted: Emitted,
   ): Promise<number> {
     const { view, reader } = this.#moment;
-    const due = held.filter(({ row, timestampMs }) => timestampMs <= (untilMs.get(row) ?? -Infinity));
+    const waited = held.filter(({ row, timestampMs }) => timestampMs <= (untilMs.get(row) ?? -Infinity));
+    const due = await this.#withoutFalseSteps(waited, { replica: view.situation.elected });
     if (due.length === 0) return 0;
     const isCounter = await reader.countersOf(recordsOf(due.filter(({ piece, at }) => mayFall(view, piece, at))));
     const intervalMs = Math.min(this.#ownStepMs(), emitted.intervalMs || Infinity);
@@ -388,6 +390,35 @@ export class CohortWriter {
     };
     const dips = new Set(lower.filter(isDip));
     return picks.filter((picked) => !dips.has(picked));
+  }
+
+  /**
+   * No comparison judges a counter that resumes after a stale marker, or one that joins a cohort which has moved without
+   * it. The first must not fall. The second must not leap on a standby, whose samples nothing depends on.
+   */
+  async #withoutFalseSteps(
+    picks: readonly Picked[],
+    { replica, isCompared }: Pick<Take, 'replica' | 'isCompared'>,
+  ): Promise<readonly Picked[]> {
+    const { view, reader, elected } = this.#moment;
+    const { table } = view;
+    const mayLeap = (row: number): boolean =>
+      isCompared !== true && replica !== elected.replica && view.sourceOf(row) !== replica;
+    const mayResume = (row: number): boolean =>
+      table.hasEnded(row) && (view.sourceOf(row) !== replica || table.sourceChangedMs(row) === table.lastMs(row));
+    const doubted = picks.filter(
+      ({ row, isStale }) => !isStale && view.isLive(row) && (mayLeap(row) || mayResume(row)),
+    );
+    if (doubted.length === 0) return picks;
+    const rows = doubted.map(({ row }) => row);
+    const own = new OwnReadings(table, this.#cohort.parts, replica, rows);
+    const stepping = doubted.filter(({ row, timestampMs, piece, at }) => {
+      const reading = { row, timestampMs, value: piece.value(at) };
+      return (mayResume(row) && own.fallsFalsely(reading)) || (mayLeap(row) && own.leaps(reading));
+    });
+    const isCounter = await reader.countersOf(recordsOf(stepping));
+    const leftOut = new Set(stepping.filter(({ piece, at }) => isCounter(piece.sent, piece.position(at))));
+    return picks.filter((picked) => !leftOut.has(picked));
   }
 }
 
