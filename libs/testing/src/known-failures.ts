@@ -11,6 +11,8 @@
 // - `paging.release.ts` kills both instances of Tandem while Kafka is away. In one run, the receiver was never told
 //   that one of its alerts had resolved.
 // - `network.release.ts` lets forward repeat one request after a fault. In one run, it repeated the samples of three.
+// - At a load average over 20 on two cores, `mixed.release.ts` had 47 wrong results beside 5a7df2f6, some of which
+//   lacked a scrape. `kafka-errors.release.ts` and `long-windows.release.ts` ran out of time.
 // - After a power cut, two samples of a standby came out in place of those of a healthy elected replica.
 
 export interface KnownFailure {
