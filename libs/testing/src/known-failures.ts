@@ -5,6 +5,7 @@
 // - Alerts that lasted for 30 s or a minute never paged: `"firing" for OwnPeriod{edge} … never came from Tandem`.
 // - The standby vmagent renamed a target first, and queries counted it twice for 9 s: `renamed_cores` was 96, not 48.
 // - A counter that differs by replica leapt when the elected vmagent died: the rate of `self_queries_total` was 54, not 1.
+// - In a vmagent pair's first seconds, a series that two scrapes share got one needless sample of the standby.
 //
 // These fail the release check:
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
