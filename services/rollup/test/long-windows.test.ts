@@ -65,7 +65,7 @@ function seededCounters(): readonly ReturnType<typeof counterOf>[] {
 
 /**
  * Windows in memory use Prometheus' formula for a prediction, which loses digits if a few samples lie close together,
- * hours before the evaluation. Where another result is nearer to a textbook regression, this expects that instead.
+ * hours before the evaluation. So the test accepts a prediction that matches either it or a textbook regression.
  */
 function withExactPredictions(expected: RecordedValues, actual: RecordedValues): RecordedValues {
   const counters = seededCounters().map((counter) => counter.flat());

@@ -1,4 +1,4 @@
-// The page cache may lack a backlog, and the main thread would stand still while the disk reads it.
+// Old records may no longer be in the page cache. Reading them on the main thread would block it until the disk answers.
 import type { Entry } from '../files/segment.ts';
 import type { Slab } from '../files/slab.ts';
 
@@ -10,7 +10,7 @@ const MAX_PENDING_BYTES = 32 * 1_048_576;
 let pendingBytes = 0;
 
 /**
- * Reads the large records of a batch on the thread pool. It may leave out any of them, and checks none.
+ * Reads the large records of a batch on the thread pool. The caller verifies their checksums, and reads the rest.
  *
  * @returns their bytes by offset
  */

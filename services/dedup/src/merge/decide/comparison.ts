@@ -86,7 +86,7 @@ export class Comparison {
   /** The time of the source's last scrape with data, and those of all the new replica's. */
   readonly #dataMs: number = -Infinity;
   readonly #answeredMs = new Set<number>();
-  /** The newest time that the new replica sent of the cohort so long ago that all its queues have come, or −∞. */
+  /** The newest timestamp in the new replica's requests that arrived at least a grace period ago, or −∞. */
   readonly #settledMs: number;
   readonly #mayOvertake: boolean;
   /** Whether a copy has long had a rising series that the other lacks. */
@@ -247,7 +247,7 @@ export class Comparison {
     const unpaced =
       fresh.fromMs === fresh.untilMs && fresh.untilMs < old.fromMs && fresh.last > old.last ? 'crosses' : undefined;
     const distance = old.pace + fresh.pace > 0 ? this.#distance(onlyRises) : unpaced;
-    // A series that has ended says nothing about when a later scrape was taken.
+    // Dedup ignores a counter that the new replica has ended, or its last value would block all later scrapes.
     const isOver = !isHad && fresh.untilMs < this.#move.choice.scrape.timeMs;
     const hasMoved = !isOver && fresh.untilMs > old.untilMs && fresh.last !== old.last;
     if (distance === undefined && !hasMoved) return;

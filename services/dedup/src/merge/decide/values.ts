@@ -76,7 +76,7 @@ export class Values {
 }
 
 /**
- * Checks whether one copy of a counter is further below the other than their times explain.
+ * Checks whether one replica's values of a counter are too far below the other's for both to scrape one process.
  *
  * @param assumesReset whether a reset between the copies, which neither shows, may explain it too
  */

@@ -393,8 +393,8 @@ export class CohortWriter {
   }
 
   /**
-   * No comparison judges a counter that resumes after a stale marker, or one that joins a cohort which has moved without
-   * it. The first must not fall. The second must not leap on a standby, whose samples nothing depends on.
+   * Dedup compares the replicas when it moves a cohort, so it misses counters that resume after a stale marker or arrive
+   * later. This drops a resumed value that would look like a reset, and a standby's late value that would leap.
    */
   async #withoutFalseSteps(
     picks: readonly Picked[],

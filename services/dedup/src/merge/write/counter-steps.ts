@@ -1,4 +1,4 @@
-// Finds the samples with which a counter would fall or leap only because another replica gave it its last value.
+// When dedup switches a counter to another replica, the store must not see a reset or a leap that never happened.
 import { CLOCKS_APART_MS, type SeriesTable } from '@tandem/prometheus/series';
 
 import type { Part } from '../sent/part.ts';
@@ -10,7 +10,7 @@ interface Reading {
   readonly value: number;
 }
 
-/** What one replica has read of some series, which shows their true resets and their pace. */
+/** Holds one replica's values of some series. They show whether a counter was really reset, and how fast it grows. */
 export class OwnReadings {
   readonly #table: SeriesTable;
   /** By row, oldest first. */

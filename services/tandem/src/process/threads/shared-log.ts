@@ -221,7 +221,7 @@ export function borrowLog(bridge: Bridge<LogOwner>): SharedLog {
       try {
         for (let batch = await next(); batch !== undefined;) {
           if (signal?.aborted) return;
-          // In a replay, the main thread reads the next batch while this one works.
+          // During a replay, rollup's thread asks the main thread for the next batch before it processes the current one.
           const ahead = request.isTransient === true && batch.nextOffset < batch.end ? next() : undefined;
           ahead?.catch(() => undefined);
           yield batch;
