@@ -90,3 +90,4 @@ export { removeBlanked } from './operations/remove-blanked.ts';
 export { strip, type StripOptions } from './operations/strip.ts';
 export { toV1 } from './operations/to-v1.ts';
 export { toV2, type ToV2Stores } from './operations/to-v2.ts';
+export { MetricFilter } from './wire/metric-filter.ts';

@@ -6,6 +6,7 @@ import { textOf } from '../protobuf/cursor.ts';
 import { readHistogram } from '../protobuf/histogram-message.ts';
 import type { Protocol } from '../protocol.ts';
 import { CurrentItem } from '../wire/current-item.ts';
+import type { MetricFilter } from '../wire/metric-filter.ts';
 import { FLOAT, type LabelSpan, NATIVE } from '../wire/series-state.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 import { type Family, readFamilies } from './families.ts';
@@ -88,6 +89,8 @@ function decodeHistogramTimes(walker: Walker): number[] {
 
 /** Receives a request's samples, series by series. */
 export interface SampleReader {
+  /** If it is set, the reader is spared most series of other metrics. */
+  readonly metrics?: MetricFilter | undefined;
   /**
    * Returns an ID for the series, or a negative number to skip it. `high` and `low` are the signed halves of its
    * fingerprint. `labels` decodes lazily, and `hasEnded` tells whether it has nothing but a stale marker. Both are
@@ -106,7 +109,7 @@ export type ReadResult = { readonly ok: true } | Failure;
 
 /** Passes the samples and native histograms of the selected series to the reader, in request order. */
 export function readSamples(protocol: Protocol, data: Uint8Array, reader: SampleReader): ReadResult {
-  const options = { clusterLabel: null, replicaLabel: null, fingerprints: true };
+  const options = { clusterLabel: null, replicaLabel: null, fingerprints: true, metrics: reader.metrics };
   return walkOver(protocol, data, options, (walker): ReadResult => {
     const item = new CurrentItem(walker);
     const { view } = walker.cursor;

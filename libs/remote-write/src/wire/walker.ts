@@ -4,6 +4,7 @@ import type { Failure } from '../problem.ts';
 import { Cursor } from '../protobuf/cursor.ts';
 import type { Protocol } from '../protocol.ts';
 import { type LoadedRequest, withInstance } from './instance-pool.ts';
+import type { MetricFilter } from './metric-filter.ts';
 import { type LabelSpan, SeriesState } from './series-state.ts';
 import { DATA, REQUEST, type WalkExports, type WasmInstance } from './wasm-instance.ts';
 
@@ -30,17 +31,21 @@ export interface WalkOptions {
   readonly seriesLimits?: SeriesLimits | undefined;
   /** In a rewrite, drop series with no remaining samples. */
   readonly onlyKept?: boolean;
+  /** Pass over series of other metrics without validating them. This is not for a rewrite. */
+  readonly metrics?: MetricFilter | undefined;
 }
 
 /** These constants must match `memory.as`. */
 const CLUSTER_NAME = 0x10000;
 const REPLICA_NAME = 0x14000;
+const METRIC_FILTER = 0x90000;
 const MAX_NAME = 0x4000;
 const TIMES = 0x5f0 / 8;
 const FINGERPRINTS = 1;
 const CHECK_UTF8 = 2;
 const ONLY_KEPT = 4;
 const CHECK_SERIES = 8;
+const FILTERS_METRICS = 16;
 const LIMITS = 0x300 / 4;
 const REPLICA = 2;
 
@@ -122,6 +127,7 @@ export class Walker {
       const { maxNameBytes, maxValueBytes, maxLabels, maxExpandedBytes = 256 * MIB } = limits;
       this.#words.set([maxNameBytes, maxValueBytes, maxLabels, Math.ceil(maxExpandedBytes / MIB)], LIMITS);
     }
+    if (options.metrics !== undefined) instance.bytes.set(options.metrics.bits, METRIC_FILTER);
     this.walk.begin(protocol === 'v1' ? 1 : 2, length, flagsOf(options), clusterLength, replicaLength);
     this.cursor = new Cursor(instance.bytes.subarray(DATA, DATA + length));
     this.series = new SeriesState(instance, this.field('itemsAt'));
@@ -232,12 +238,13 @@ export class Walker {
   }
 }
 
-function flagsOf({ fingerprints, checkUtf8, onlyKept, seriesLimits }: WalkOptions): number {
+function flagsOf({ fingerprints, checkUtf8, onlyKept, seriesLimits, metrics }: WalkOptions): number {
   return (
     (fingerprints === true ? FINGERPRINTS : 0) |
     (checkUtf8 === true ? CHECK_UTF8 : 0) |
     (onlyKept === true ? ONLY_KEPT : 0) |
-    (seriesLimits === undefined ? 0 : CHECK_SERIES)
+    (seriesLimits === undefined ? 0 : CHECK_SERIES) |
+    (metrics === undefined ? 0 : FILTERS_METRICS)
   );
 }
 

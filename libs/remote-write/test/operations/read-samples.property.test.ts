@@ -3,7 +3,7 @@ import type { HistogramMessage } from '@tandem/prometheus/histogram';
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 import fc from 'fast-check';
 
-import { encode, type Protocol, readSamples, type SeriesInput } from '../../src/index.ts';
+import { encode, MetricFilter, type Protocol, readSamples, type SeriesInput } from '../../src/index.ts';
 import { protocol } from '../arbitraries.ts';
 import { prometheus as v1 } from '../generated/remote-write-v1.js';
 import { expectOk } from '../oracle.ts';
@@ -17,9 +17,11 @@ function read(
   version: Protocol,
   bytes: Uint8Array,
   wanted: (labels: readonly Label[]) => boolean = () => true,
+  metrics?: MetricFilter,
 ): readonly Read[] {
   const series: Read[] = [];
   const result = readSamples(version, bytes, {
+    metrics,
     series: (high, low, labels) => {
       const own = labels();
       expect({ high, low }).toEqual(fingerprintOf(own));
@@ -117,5 +119,61 @@ describe('the samples of a request', () => {
     ]);
     const found = read('v2', bytes, ([label]) => label?.value === '2');
     expect(found.map(({ items }) => items)).toEqual([[[2, 'stale']]]);
+  });
+});
+
+describe('a filter of metrics', () => {
+  const metricOf = (labels: readonly Label[]): string => labels.find((label) => label.name === '__name__')?.value ?? '';
+  const named = (metric: string, ...others: readonly Label[]): SeriesInput => ({
+    labels: [{ name: '__name__', value: metric }, ...others],
+    samples: [{ value: 1, timestampMs: 1_800_000_000_000 }],
+  });
+
+  it('loses no series of its metrics, wherever their name stands and however long it is', () => {
+    const metric = fc.oneof(fc.constantFrom('up', 'a', 'ab', 'größe', 'x'.repeat(200), 'x'.repeat(20_000)), name);
+    const withName = fc.tuple(series, metric, fc.nat({ max: 2 })).map(([{ labels, ...rest }, value, at]) => {
+      const others = labels.filter((label) => label.name !== '__name__');
+      return { ...rest, labels: others.toSpliced(at, 0, { name: '__name__', value }) };
+    });
+    fc.assert(
+      fc.property(protocol, fc.array(fc.oneof(withName, series)), fc.array(metric), (version, input, metrics) => {
+        const bytes = encode(version, input);
+        const isWanted = (labels: readonly Label[]): boolean => ['', ...metrics].includes(metricOf(labels));
+        expect(read(version, bytes, isWanted, new MetricFilter(metrics))).toEqual(read(version, bytes, isWanted));
+      }),
+    );
+  });
+
+  it.each(['v1', 'v2'] as const)('spares the reader nearly all other series of a %s request', (version) => {
+    const metrics = Array.from({ length: 1000 }, (_, index) => `metric_${index}`);
+    const wanted = metrics.filter((_, index) => index % 10 === 0);
+    const input = metrics.flatMap((metric) => ['a', 'b'].map((value) => named(metric, { name: 'pod', value })));
+    const found = read(version, encode(version, input), () => true, new MetricFilter(wanted));
+    const names = found.map(({ labels }) => metricOf(labels));
+    expect(names.filter((metric) => wanted.includes(metric))).toEqual(wanted.flatMap((metric) => [metric, metric]));
+    expect(names.length).toBeLessThan(220);
+  });
+
+  it('finds its metrics among more symbols than a reference of two bytes can tell', () => {
+    const metrics = Array.from({ length: 40_000 }, (_, index) => `metric_${index}`);
+    const wanted = metrics.filter((_, index) => index % 1000 === 999);
+    const bytes = encode(
+      'v2',
+      metrics.map((metric) => named(metric)),
+    );
+    const seen: string[] = [];
+    const ignore = (): void => undefined;
+    const series = (_high: number, _low: number, labels: () => readonly Label[]): number =>
+      seen.push(metricOf(labels()));
+    expectOk(
+      readSamples('v2', bytes, {
+        metrics: new MetricFilter(wanted),
+        series,
+        sample: ignore,
+        stale: ignore,
+        histogram: ignore,
+      }),
+    );
+    expect(seen.filter((metric) => wanted.includes(metric))).toEqual(wanted);
   });
 });

@@ -7,7 +7,7 @@ import { METRIC_NAME } from '@tandem/promql/syntax';
 import type { RuleFailure } from './rule-failures.ts';
 
 /** The name and the labels of such a series, which are stored. */
-const METRIC = '__subquery_failed__';
+export const FAILED_STEP_METRIC = '__subquery_failed__';
 const LABELS = {
   metric: '__tandem_step__',
   timeMs: '__tandem_step_at__',
@@ -35,7 +35,7 @@ export function seriesOfFailedStep(
   for (const { cause } of failures) if (cause !== undefined) grown.set(cause.cluster, cause.label);
   return Array.from(grown, ([cluster, label]) => ({
     labels: [
-      { name: METRIC_NAME, value: METRIC },
+      { name: METRIC_NAME, value: FAILED_STEP_METRIC },
       { name: LABELS.metric, value: metric },
       { name: LABELS.timeMs, value: String(timeMs) },
       { name: LABELS.cluster, value: cluster },
@@ -47,7 +47,7 @@ export function seriesOfFailedStep(
 
 /** Returns the step for which a series stands, if it is such a series. */
 export function failedStepOf(labels: readonly Label[]): FailedStep | undefined {
-  if (labels[0]?.value !== METRIC) return undefined;
+  if (labels[0]?.value !== FAILED_STEP_METRIC) return undefined;
   return {
     metric: labelValue(labels, LABELS.metric),
     timeMs: Number(labelValue(labels, LABELS.timeMs)),

@@ -1,10 +1,12 @@
 import type { Label } from '@tandem/prometheus/series';
 import { labelValue, matchesAll } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
+import { MetricFilter } from '@tandem/remote-write';
 import { entryOf } from '@tandem/runtime/maps';
 
 import type { ClusterLabels, Leaf } from '../plan/program.ts';
 import { isFor } from '../plan/rule.ts';
+import { FAILED_STEP_METRIC } from './failed-steps.ts';
 
 /** Leaves by the name and the value of a label that they require. The empty string stands for any. */
 type ByLabel = Map<string, Map<string, Leaf[]>>;
@@ -18,6 +20,8 @@ const catalogues = new WeakMap<readonly Leaf[], LeafCatalogue>();
 export class LeafCatalogue {
   /** The names of the cluster label, if any leaf keeps the clusters apart. */
   readonly clusterLabels: ClusterLabels | undefined;
+  /** The metrics that matter to the leaves, unless one of them can select any. */
+  readonly metrics: MetricFilter | undefined;
   readonly #byId: ReadonlyMap<string, Leaf>;
   /** By metric, and by the tenant if they are for only one. */
   readonly #filed = new Map<string, Map<string | undefined, ByLabel>>();
@@ -33,6 +37,7 @@ export class LeafCatalogue {
       const byValue = entryOf(byLabel, required?.name ?? '', () => new Map<string, Leaf[]>());
       entryOf(byValue, required?.value ?? '', () => []).push(leaf);
     }
+    this.metrics = this.#filed.has('') ? undefined : new MetricFilter([FAILED_STEP_METRIC, ...this.#filed.keys()]);
   }
 
   /** All tenants with the same list share one, so that a rule costs a tenant nothing until it matches a series. */

@@ -199,6 +199,11 @@ export class SourceStage {
     return this.#lastSeenMs > timeMs - LOOKBACK_MS;
   }
 
+  /** Series of other metrics need not be offered. */
+  get metrics(): LeafCatalogue['metrics'] {
+    return this.#index.catalogue.metrics;
+  }
+
   /** The number of selected series. */
   get series(): number {
     return this.#lists.length - this.#free.length - this.#parked.length - this.#closed.size;

@@ -81,8 +81,9 @@ export class DedupedHistory {
    * Rebuilds the series index from the replay window before the last record, however old that record is.
    *
    * @param sinceMs the index also covers the samples from this time on, Unix ms
+   * @param passedSinceMs it lists the records that have passed whole from this time on, which takes only their headers
    */
-  async replay(sinceMs: number): Promise<Replay> {
+  async replay(sinceMs: number, passedSinceMs = Infinity): Promise<Replay> {
     const { from, end, floorMs, last } = await this.#rangeSince(sinceMs);
     const watermark = new Watermark(this.#context.settings.watermark, -Infinity);
     const index = new SeriesIndex(floorMs);
@@ -105,6 +106,10 @@ export class DedupedHistory {
       if (note.agentUntilMs === undefined) watermark.endClock(key, note.agent);
       else watermark.recall(key, note, record.timestampMs);
     };
+    if (passedSinceMs <= floorMs) {
+      const earlier = await this.#rangeSince(passedSinceMs);
+      await this.#scan(earlier.from, from, (_record, headers) => passed.add(headers));
+    }
     await this.#scan(from, end, visit, visitNote);
     watermark.recallWritten(watermarkOf(last?.headers ?? {}) ?? -Infinity);
     let readUntil = end;

@@ -40,7 +40,7 @@ export async function readPast(context: PastContext, stored: StoredClusters): Pr
   };
   // The partition's clock is not known yet, so nothing counts as taken back.
   const history = new DedupedHistory(context, () => -Infinity);
-  const [skimmed, replay] = await Promise.all([skim(), history.replay(Math.min(outputMs, historyMsOf(stored)))]);
+  const [skimmed, replay] = await Promise.all([skim(), history.replay(historyMsOf(stored), outputMs)]);
   return {
     skimmed,
     replay,

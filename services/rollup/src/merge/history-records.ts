@@ -47,7 +47,7 @@ export function selectsAny(windows: RuleWindows, record: LogRecord, maxDecodedBy
       if (reader.series(...identity) !== UNSELECTED) selected++;
       return UNSELECTED;
     };
-    return { series, sample: ignore, stale: ignore, histogram: ignore };
+    return { metrics: reader.metrics, series, sample: ignore, stale: ignore, histogram: ignore };
   });
   return selected > 0 || problem !== undefined;
 }

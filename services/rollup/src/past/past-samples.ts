@@ -114,6 +114,7 @@ export class PastSamples {
         const reader = readerInto(stage, { cluster: pair?.cluster ?? '', unreadable: () => undefined });
         const isIn = (timeMs: number): boolean => timeMs > fromMs && timeMs <= toMs;
         return {
+          metrics: reader.metrics,
           series: (...identity) => reader.series(...identity),
           sample: (series, timeMs, value) => {
             if (isIn(timeMs)) reader.sample(series, timeMs, value);

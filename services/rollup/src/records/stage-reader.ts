@@ -20,6 +20,7 @@ export function readerInto(
 ): SampleReader {
   const report = onSample ?? (() => undefined);
   return {
+    metrics: stage.metrics,
     series: (high, low, labels, hasEnded) =>
       stage.find(high, low, hasEnded) ?? stage.open(high, low, sortedLabels(labels()), cluster, sender),
     sample: (series, timeMs, value) => report(stage.add(series, timeMs, value), series, timeMs),

@@ -76,6 +76,7 @@ export function timedReader(options: TimedReaderOptions): SampleReader {
     },
   });
   return {
+    metrics: reader.metrics,
     series: (high, low, labels, hasEnded) => {
       const series = reader.series(high, low, labels, hasEnded);
       if (series === UNSELECTED) return series;

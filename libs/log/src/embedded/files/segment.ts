@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync, read } from 'node:fs';
+import { closeSync, fstatSync, openSync, readv } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -48,7 +48,11 @@ export interface SegmentFolder {
 const CACHED_SEGMENTS = 12;
 const cached = new Set<Segment>();
 const sharedSlab = new Slab();
-const readLater = promisify(read);
+const readLater = promisify(readv);
+/** Records that are at most this far apart share a read. By default, Linux reads that far ahead anyway. */
+export const MAX_GAP_BYTES = 131_072;
+/** Takes the bytes between such records, which nobody looks at. */
+const gap = Buffer.allocUnsafeSlow(MAX_GAP_BYTES);
 /** Lets go of the file that was opened last. */
 let releaseLast: (() => void) | undefined;
 
@@ -148,16 +152,32 @@ export class Segment {
     return readAt(fd, stored, position) === length && crc32c(stored) === crc ? stored : undefined;
   }
 
-  /** Reads a record's bytes on the thread pool. It returns `undefined` for any failure, and leaves that to `read`. */
-  async fetch({ position, length }: Entry, slab = sharedSlab): Promise<Buffer | undefined> {
+  /**
+   * Reads the bytes of neighbouring records with one call on the thread pool. After any failure it returns none, and
+   * leaves them to `read`.
+   *
+   * @param entries in the order of the file, at most {@link MAX_GAP_BYTES} apart
+   */
+  async fetch(entries: readonly Entry[], slab = sharedSlab): Promise<readonly Buffer[]> {
     let release: (() => void) | undefined;
     try {
       release = this.hold();
-      if (this.#fd === undefined) return undefined;
-      const { buffer, bytesRead } = await readLater(this.#fd, slab.reserve(length), 0, length, position);
-      return bytesRead === length ? buffer : undefined;
+      if (this.#fd === undefined) return [];
+      const from = entries[0]?.position ?? 0;
+      const records: Buffer[] = [];
+      const buffers: Buffer[] = [];
+      let to = from;
+      for (const { position, length } of entries) {
+        const record = slab.reserve(length);
+        if (position > to) buffers.push(gap.subarray(0, position - to));
+        buffers.push(record);
+        records.push(record);
+        to = position + length;
+      }
+      const { bytesRead } = await readLater(this.#fd, buffers, from);
+      return bytesRead === to - from ? records : [];
     } catch {
-      return undefined;
+      return [];
     } finally {
       release?.();
     }

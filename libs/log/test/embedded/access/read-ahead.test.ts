@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { crc32c } from '@node-rs/crc32';
 import { tempDir, type TempDir } from '@tandem/testing';
 
 import { Segment } from '../../../src/embedded/files/segment.ts';
@@ -30,8 +31,23 @@ afterEach(async () => {
 test('the thread pool reads the full batches of a backlog, and not the end of a partition', async () => {
   const fetch = jest.spyOn(Segment.prototype, 'fetch');
   expect([...(await readBack(log, SAMPLES.name)).texts.values()]).toEqual(TEXTS);
-  const offsets = fetch.mock.calls.map(([{ offset }]) => offset);
+  const offsets = fetch.mock.calls.flatMap(([entries]) => entries.map(({ offset }) => offset));
   expect([offsets.includes(20), offsets.includes(59)]).toEqual([true, false]);
+});
+
+test.each([
+  ['near', 20_000, 1],
+  ['far', 200_000, 40],
+])('records that are %s apart come whole from the thread pool', async (_, gapBytes, readsPerBatch) => {
+  const mixed = { ...SAMPLES, name: 'mixed' };
+  await log.createTopics([mixed]);
+  for (const text of TEXTS) await log.append([{ ...sample(text, 100_000), topic: mixed.name }, sample('x', gapBytes)]);
+  const fetch = jest.spyOn(Segment.prototype, 'fetch');
+  const read = jest.spyOn(Segment.prototype, 'read');
+  expect([...(await readBack(log, mixed.name)).texts.values()]).toEqual(TEXTS);
+  expect(Math.round(fetch.mock.calls.length / readsPerBatch)).toBe(1);
+  const [entry, , fetched] = read.mock.calls.find(([{ offset }]) => offset === 20) ?? [];
+  expect(entry?.crc).toBe(crc32c(fetched ?? ''));
 });
 
 test('a record that the thread pool has read is checked like any other', async () => {
@@ -46,6 +62,6 @@ test('a record that the thread pool has read is checked like any other', async (
 });
 
 test('what the thread pool fails to read is read again', async () => {
-  jest.spyOn(Segment.prototype, 'fetch').mockResolvedValue(undefined);
+  jest.spyOn(Segment.prototype, 'fetch').mockResolvedValue([]);
   expect([...(await readBack(log, SAMPLES.name)).texts.values()]).toEqual(TEXTS);
 });

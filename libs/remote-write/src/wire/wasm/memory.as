@@ -26,6 +26,9 @@ export const KNOWN_LABELS: u32 = 0x80000;
 /** The table of `match-finder.as`, 16 KiB. */
 export const MATCH_TABLE: u32 = 0x88000;
 
+/** The bits of `metric-filter.as`, 4 KiB. */
+export const METRIC_FILTER: u32 = 0x90000;
+
 /** `recode.as` writes its snappy block here. */
 export const RECODED: u32 = 0x100000;
 
@@ -51,6 +54,8 @@ export const CHECK_UTF8: i32 = 2;
 export const ONLY_KEPT: i32 = 4;
 /** The walk flags series that may be invalid. */
 export const CHECK_SERIES: i32 = 8;
+/** `next` passes over the series of unwanted metrics. */
+export const FILTERS_METRICS: i32 = 16;
 
 /** Label roles. */
 export const NONE: i32 = 0;

@@ -1,10 +1,11 @@
 // This is the entry point of the remote-write parser, which `walker.ts` calls.
 import * as block from './block';
 import * as cursor from './cursor';
-import { CHECK_SERIES, DATA, FLOAT, ITEM, LISTED, offset, REQUEST, sameBytes, SLACK, TIMES, UP } from './memory';
+import { CHECK_SERIES, DATA, FILTERS_METRICS, FLOAT, ITEM, LISTED, offset, REQUEST, sameBytes, SLACK, TIMES, UP } from './memory';
 import * as batch from './batch';
 import * as capacity from './capacity';
 import * as fastBatch from './fast-batch';
+import * as metricFilter from './metric-filter';
 import * as packed from './packed-refs';
 import * as pairs from './label-pairs';
 import * as recode from './recode';
@@ -28,6 +29,7 @@ let isV2: bool = false;
 let stop: u32 = 0;
 let position: i32 = NOTHING;
 let isRecoding: bool = false;
+let filtersMetrics: bool = false;
 
 /** Address of a copy of the request. It is needed if symbols follow a series, because a rewrite would move them. */
 let copyAt: u32 = 0;
@@ -79,6 +81,8 @@ export function begin(protocol: i32, length: i32, flags: i32, clusterLength: i32
   stop = DATA + length;
   position = NOTHING;
   isRecoding = false;
+  filtersMetrics = (flags & FILTERS_METRICS) != 0;
+  metricFilter.reset();
   text.setNames(clusterLength, replicaLength);
   for (let i: u32 = 0; i < SLACK; i += 16) v128.store(stop + i, i64x2.splat(0));
   if (copyAt != 0) memory.copy(copyAt, DATA, length);
@@ -103,6 +107,7 @@ function step(): i32 {
 
 /** Moves to the next series (1) or, in 1.0, record of metadata (2); 0 at the end. */
 export function next(): i32 {
+  if (filtersMetrics) metricFilter.skip(isV2, stop);
   const found = step();
   if (found != NOTHING) publish();
   return found;

@@ -5,7 +5,7 @@ import { SAMPLE_TIMESTAMP, SAMPLE_VALUE } from './series';
 
 /** The largest varints of one and two bytes. */
 export const ONE_BYTE: u32 = 0x7f;
-const TWO_BYTES: u32 = 0x3fff;
+export const TWO_BYTES: u32 = 0x3fff;
 
 const LABEL_NAME: u32 = 0x0a;
 const LABEL_VALUE: u32 = 0x12;
