@@ -42,7 +42,7 @@ export function isTakenBack(
 
 /** Returns when the merge takes a record to have come. Old samples alone cannot correct a log whose clock is behind. */
 export function arrivalMs({ timestampMs }: LogRecord, clockMs: number): number {
-  return timestampMs < clockMs - STEADY_MS ? clockMs : timestampMs;
+  return Math.max(timestampMs, clockMs);
 }
 
 /** Checks whether a record surely came before a log time. One without samples, or with only old ones, may not tell. */

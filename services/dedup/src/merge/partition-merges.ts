@@ -78,7 +78,7 @@ export class PartitionMerges {
 
   /** Lists a record that no merge gets, as one that waits for an election. It may be of use later. */
   list(streamId: string, entry: ReplicaRecord): void {
-    this.#options.records.add(streamId, entry);
+    this.#options.records.add(streamId, entry, this.#options.state.elections.nowMs);
   }
 
   /**

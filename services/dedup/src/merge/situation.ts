@@ -52,7 +52,13 @@ export interface Followed {
   readonly plainUntilMs: number;
 }
 
-export function situationOf(state: Followed, elected: string, settings: MergeSettings, nowMs: number): Situation {
+/** Returns a stream's time. That is the log's, unless it had an election while the log's clock stood still. */
+export function clockOf({ electedAtMs }: Pick<Followed, 'electedAtMs'>, logMs: number): number {
+  return Math.max(logMs, electedAtMs);
+}
+
+export function situationOf(state: Followed, elected: string, settings: MergeSettings, logMs: number): Situation {
+  const nowMs = clockOf(state, logMs);
   const { windowMs, isWindowChosen } = settings;
   const { replicas: known, electedFromMs, electedAtMs } = state;
   const isPlain = nowMs < state.plainUntilMs;

@@ -20,7 +20,15 @@ import { finishRelay, relayDue, withoutRelayed } from './relay/relayed-targets.t
 import type { OpenTarget } from './sent/open-target.ts';
 import { type OpenOptions, OpenTargets } from './sent/open-targets.ts';
 import type { PartitionRecords } from './sent/partition-records.ts';
-import { electedHeldFromMs, type Followed, heldFromMs, isBacklog, type Situation, situationOf } from './situation.ts';
+import {
+  clockOf,
+  electedHeldFromMs,
+  type Followed,
+  heldFromMs,
+  isBacklog,
+  type Situation,
+  situationOf,
+} from './situation.ts';
 import type { Position, StreamState } from './stream.ts';
 import { RECENT_MS, SILENCE_MS } from './waits.ts';
 import { type FillOptions, reportFill } from './write/fill-report.ts';
@@ -99,13 +107,16 @@ export class StreamMerge {
     const reachedMs = previous?.reachedMs ?? Infinity;
     this.#leftOffMs = isBacklog(reachedMs, state.electedFromMs) ? reachedMs : undefined;
     // A plain stream has compared no counters, so it takes nothing that the new replica has sent as a standby.
-    if (previous !== undefined && elected !== undefined && nowMs < state.plainUntilMs) {
-      state.electedFromMs = nowMs;
+    // The log's clock may stand still, so the stream's own moves on by a millisecond to tell those records apart.
+    const isPlain = previous !== undefined && elected !== undefined && nowMs < state.plainUntilMs;
+    const atMs = isPlain ? clockOf(state, nowMs) + 1 : nowMs;
+    if (isPlain) {
+      state.electedFromMs = atMs;
       this.#leftOffMs = undefined;
     }
     state.elected = elected;
     // The records that have waited for a shard's first election were never a standby's.
-    state.electedAtMs = hasBacklog ? -Infinity : nowMs;
+    state.electedAtMs = hasBacklog ? -Infinity : atMs;
     if (elected !== undefined) state.replicas.expect(elected.replica);
     this.#election = elected === undefined ? 'none' : hasBacklog ? 'with-backlog' : 'plain';
     this.reset();
@@ -169,7 +180,8 @@ export class StreamMerge {
     const seenMs = reachedMs === -Infinity ? undefined : reachedMs;
     const passage = { record, headers, transaction: position.transaction, runs, epoch: elected.epoch, seenMs };
     const { open } = this;
-    const sent = runs.keys.length === 0 ? undefined : records.add(stream.id, entry, runs);
+    const sent =
+      runs.keys.length === 0 ? undefined : records.add(stream.id, entry, clockOf(this.state, position.nowMs), runs);
     if (sent !== undefined) sent.hasPassed = true;
     if (sent === undefined || this.#phase === 'closed') return filter.pass(passage);
     const gate = new ElectedGate(this.#viewAt(elected, position), open, sent, elected.epoch);
@@ -208,7 +220,7 @@ export class StreamMerge {
   keep(entry: ReplicaRecord): void {
     const { state, records } = this.#options;
     state.index.touch(this.#key, entry.record.timestampMs);
-    const sent = records.add(this.state.stream.id, entry);
+    const sent = records.add(this.state.stream.id, entry, clockOf(this.state, state.elections.nowMs));
     if (sent !== undefined && this.open.add(sent, entry)) this.#phase = 'waiting';
   }
 

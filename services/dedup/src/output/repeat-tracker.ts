@@ -73,17 +73,17 @@ export class RepeatTracker {
       gate.plan(samples, runs);
       for (const [run, count] of runs.counts.entries()) {
         const to = Math.min(samples.length, from + count);
-        this.#judgeRun(run, from, to, gate.passesWhole(run));
+        this.#judgeRun(run, from, to);
         from = to;
       }
     }
-    this.#judgeRun(-1, from, samples.length, true);
+    this.#judgeRun(-1, from, samples.length);
   }
 
-  #judgeRun(run: number, from: number, to: number, passes: boolean): void {
-    const { table, samples } = this.#options;
+  #judgeRun(run: number, from: number, to: number): void {
+    const { table, samples, gate } = this.#options;
     for (let position = from; position < to; position++) {
-      if (passes) position = table.continueAll(samples, position, to, run >= 0);
+      if (run < 0 || gate?.passesWhole(run) === true) position = table.continueAll(samples, position, to, run >= 0);
       if (position < to) this.#judgeOne(run, position);
     }
   }

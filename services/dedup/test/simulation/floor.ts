@@ -23,8 +23,13 @@ export function pairRunsOf(world: World, { truths }: History, output: Output): r
     const wasElectedThen = (sample: Delivery): boolean =>
       isElected({ ...sample, arrivedMs: sample.arrivedMs - 1 }) ||
       elections.some(({ replica, trueMs }) => replica === sample.replica && trueMs - T0 === sample.arrivedMs);
-    const isLast = (sample: Delivery): boolean =>
-      wasElectedThen(sample) && stored.some(({ timestampMs }) => timestampMs === sample.timestampMs);
+    const cameOutInOwnEpoch = ({ replica, timestampMs }: Delivery): boolean =>
+      stored.some(
+        (own) =>
+          own.timestampMs === timestampMs &&
+          elections.some((election) => election.epoch === own.epoch && election.replica === replica),
+      );
+    const isLast = (sample: Delivery): boolean => wasElectedThen(sample) && cameOutInOwnEpoch(sample);
     const delivered = truth.deliveries.map((sample): Delivered => {
       const first = elections.find((election) => hasWaitedFor(election, sample));
       if (first === undefined) return { ...sample, isElected: isElected(sample) || isLast(sample) };

@@ -101,9 +101,10 @@ function followedMs(storage: SimulatedStorage, election: Election): number {
     const barrier = barrierRecord.is(record.headers) ? barrierRecord.decode(record) : undefined;
     return barrier?.ok === true && barrier.value.cluster === cluster && barrier.value.epoch === epoch;
   };
-  const cause =
-    recordsOf(storage, TOPICS.samples).find(isBarrier) ??
-    storage.records(TOPICS.samples, sourcePartition).find(({ offset }) => offset === sourceOffset);
+  const barrier = recordsOf(storage, TOPICS.samples).find(isBarrier);
+  // The simulated log gives a barrier the time of the newest request, which it follows.
+  if (barrier !== undefined) return trueMsOf(barrier) + 1;
+  const cause = storage.records(TOPICS.samples, sourcePartition).find(({ offset }) => offset === sourceOffset);
   return cause === undefined ? NaN : trueMsOf(cause);
 }
 

@@ -314,7 +314,7 @@ export class CohortDecision {
     const verdict = await this.#verdictOf(comparison);
     // Counters that differ by replica leap at an election in any case, once the new replica sends them.
     const isSinceElection = (later: Scrape): boolean =>
-      later.kind !== 'end' && later.arrivedMs >= view.situation.electedAtMs && later.samples >= scrape.samples;
+      later.arrivedMs >= view.situation.electedAtMs && later.samples - later.markers >= scrape.samples - scrape.markers;
     const isOwed = scrape.kind === 'end' || copies.get(replica)?.some(isSinceElection) === true;
     // What it has sent as a standby ends no series, because the replica before it may be elected again and continue them.
     const newestMs = copies.get(replica)?.at(-1)?.arrivedMs ?? -Infinity;

@@ -36,8 +36,8 @@ class Trace {
   isContinued = false;
   /** Whether it has sent any sample of it, and the time of its last stale marker. */
   isSent = false;
-  /** Whether the source has a sample after the last scrape, so that it has nothing to come for the time between. */
-  isResumed = false;
+  /** The source's first sample after the last scrape. With one, it has nothing to come for the time between. */
+  resumesWith: 'value' | 'marker' | undefined;
   endedMs = NaN;
   /** The new replica's newest sample up to the chosen scrape. */
   piece: Piece | undefined;
@@ -48,9 +48,9 @@ class Trace {
   clear(): void {
     this.old.clear();
     this.fresh.clear();
-    this.isHad = this.isContinued = this.isSent = this.isResumed = false;
+    this.isHad = this.isContinued = this.isSent = false;
     this.endedMs = NaN;
-    this.piece = this.labels = undefined;
+    this.piece = this.labels = this.resumesWith = undefined;
   }
 }
 
@@ -91,6 +91,9 @@ export class Comparison {
   readonly #mayOvertake: boolean;
   /** Whether a copy has long had a rising series that the other lacks. */
   readonly #hasOwnSeries = { old: false, fresh: false };
+
+  /** Whether the new replica has never sent a series that the source goes on with. A fill would have to end that. */
+  #lacksContinued = false;
 
   constructor(move: Move) {
     this.#move = move;
@@ -145,7 +148,8 @@ export class Comparison {
     }
     // Prometheus 2 and 3 spell one bucket differently. A range across a move would have both, and give wrong quantiles.
     const isSpelledOtherwise = this.#hasOwnSeries.old && this.#hasOwnSeries.fresh;
-    if (count.apart > APART_SHARE * count.compared || (isFill && isSpelledOtherwise)) return 'differs';
+    if (count.apart > APART_SHARE * count.compared || (isFill && (isSpelledOtherwise || this.#lacksContinued)))
+      return 'differs';
     // One value in each copy shows no pace, so nothing tells that both are of the same counter.
     if (count.compared === 0 && declared.moved > declared.behind) return 'differs';
     // A scrape that is later than the clocks can be apart was not taken earlier, whatever its values say.
@@ -169,7 +173,7 @@ export class Comparison {
     const isReal = !piece.isStale(at);
     trace.labels = piece;
     trace.isSent ||= copy === 'fresh';
-    trace.isResumed ||= copy === 'old' && timeMs > emitted.lastMs;
+    if (copy === 'old' && timeMs > emitted.lastMs) trace.resumesWith ??= isReal ? 'value' : 'marker';
     if (timeMs !== piece.timestampMs(at)) {
       trace.isHad ||= copy === 'fresh';
       return;
@@ -207,10 +211,12 @@ export class Comparison {
     if (isInOutput) this.isChosenWhole &&= trace.isContinued || this.#isAbsentForGood;
     if (isInOutput && !isHad && labels !== undefined && this.#isOfLastScrape(row)) {
       // A standby that has merely never sent a series does not show that the source has left it out.
-      const isEnded = choice.replica === view.situation.elected || !Number.isNaN(trace.endedMs) || trace.isResumed;
+      const isEnded =
+        choice.replica === view.situation.elected || !Number.isNaN(trace.endedMs) || trace.resumesWith !== undefined;
       if (isEnded) this.lacking.push([row, labels]);
       else this.lacksUnended = true;
     }
+    this.#lacksContinued ||= isInOutput && trace.resumesWith === 'value' && !trace.isSent;
     this.#hasOwnSeries.old ||= risesAlone(old, fresh);
     this.#hasOwnSeries.fresh ||= risesAlone(fresh, old);
     this.#addWitness();

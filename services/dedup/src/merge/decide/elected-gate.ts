@@ -72,7 +72,8 @@ export class ElectedGate implements SampleGate {
   passesWhole(run: number): boolean {
     const key = this.#runs.keys[run] ?? 0;
     // With timestamps of its own, a sample can continue its series and still overtake one that waits.
-    return !this.#view.isZeroPoor(key) && this.#open.all.get(key)?.isUnsettled !== true;
+    const mayOvertake = this.heldKeys.has(key) || this.#open.all.get(key)?.isUnsettled === true;
+    return !this.#view.isZeroPoor(key) && !mayOvertake;
   }
 
   hold(run: number, row: number, samples: BodySamples, position: number): HoldReason | undefined {

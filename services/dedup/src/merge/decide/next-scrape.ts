@@ -191,14 +191,12 @@ function hasHadItsChance({ emitted, copies, situation, signs }: Facts, other: Pr
   const endedFromMs = isElected ? timeMs - intervalMs : lastMs - intervalMs / 2;
   if (kind === 'end' && newest?.kind === 'end' && newest.timeMs > endedFromMs) return true;
   const delayMs = Math.max(0, seenMs - lastMs);
-  const lacksIt = isElected ? signs.report === 'failing' : newest === undefined && emitted.source === situation.elected;
+  const lacksIt = !isElected && newest === undefined && emitted.source === situation.elected;
   if (lacksIt && other.reachedMs >= untilMs + delayMs) return true;
   const nextTurnMs = Math.max(untilMs, kind === 'data' ? 0 : timeMs + intervalMs);
   const hasGoneOn = other.reachedMs >= nextTurnMs + delayMs + QUEUES_APART_MS;
   // No wait for the elected replica runs out. What it sends later for that time would be lost behind a standby's scrape.
-  if (isElected && emitted.source === other.replica)
-    return hasGoneOn && !other.mayOvertake && signs.scrapedUntilMs() >= nextTurnMs;
-  if (isElected) return hasGoneOn;
+  if (isElected) return hasGoneOn && !other.mayOvertake && signs.scrapedUntilMs() >= nextTurnMs;
   const isFinal = kind === 'end' && copies.get(choice.replica)?.at(-1)?.kind === 'end';
   const lacksMore = isFinal ? hasGoneOn || other.silentMs >= SILENCE_MS : hasGoneOn && newest?.kind !== 'data';
   if (lacksMore && waitedMs >= QUEUES_APART_MS) return true;
@@ -227,7 +225,8 @@ function withdraw({ emitted, copies, offers, elected, situation, signs }: Facts)
   if (rival === 'none') return undefined;
   // After a restart, the elected replica has its first scrapes one by one.
   const reachedMs = progressOf(situation, situation.elected)?.reachedMs ?? -Infinity;
-  if (rival === 'lasting') return reachedMs > dueMs(seenMs, intervalMs) ? end : 'wait';
+  if (rival === 'lasting')
+    return reachedMs > dueMs(seenMs, intervalMs) && signs.scrapedUntilMs() > seenMs ? end : 'wait';
   return reachedMs > dueMs(seenMs, 2 * intervalMs) ? undefined : 'wait';
 }
 

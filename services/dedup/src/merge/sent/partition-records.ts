@@ -48,9 +48,9 @@ export class PartitionRecords {
   }
 
   /** Lists the partition's newest record, unless it has no samples or no stream has asked for records yet. */
-  add(streamId: string, entry: ReplicaRecord, runs?: TargetRuns): Listed | undefined {
+  add(streamId: string, entry: ReplicaRecord, clockMs: number, runs?: TargetRuns): Listed | undefined {
     if (this.#start === undefined || entry.headers.samples === 0) return undefined;
-    const sent = new Listed(entry, runs ?? this.#reader.runsOf(entry), this.#options.state.elections.nowMs);
+    const sent = new Listed(entry, runs ?? this.#reader.runsOf(entry), clockMs);
     this.of(streamId).add(sent);
     if (sent.isGuest && sent.valueBytes <= SMALL_BYTES) this.#reader.keep(entry);
     return sent;

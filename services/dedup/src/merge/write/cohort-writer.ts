@@ -289,8 +289,12 @@ export class CohortWriter {
       (part) => part.piece.sent.replica === replica && part.firstNew(table) < part.length,
     );
     if (parts.every((part) => part.fromMs >= untilMs + BEAT_MS)) return [];
-    // Timestamps that are far ahead were an episode if the replica has sent correct ones since.
-    const correctMs = Math.max(...(copies.get(replica) ?? []).map((one) => (one.kind === 'data' ? one.arrivedMs : 0)));
+    // Timestamps from the future were an episode if the replica has sent earlier ones since.
+    const isTakenBack = ({ arrivedMs, receivedAtMs }: Listed, timestampMs: number): boolean =>
+      timestampMs > receivedAtMs &&
+      copies
+        .get(replica)
+        ?.some((one) => one.kind !== 'poor' && one.arrivedMs > arrivedMs && one.timeMs < timestampMs) === true;
     // The floor is owed all of the elected replica's samples, and those before a series' first could not follow it.
     const isElected = replica === situation.elected;
     const owedFromMs = Math.max(electedHeldFromMs(situation), situation.electedAtMs);
@@ -306,7 +310,8 @@ export class CohortWriter {
         const row = piece.row(at);
         const timestampMs = piece.timestampMs(at);
         const timeMs = piece.timeMs(at);
-        if (timestampMs <= table.lastMs(row) || (timeMs !== timestampMs && sent.arrivedMs < correctMs)) continue;
+        const mayBeLeftOut = timeMs !== timestampMs || !isElected || sent.arrivedMs < situation.electedAtMs;
+        if (timestampMs <= table.lastMs(row) || (mayBeLeftOut && isTakenBack(sent, timestampMs))) continue;
         const isStale = piece.isStale(at);
         const isLater = timeMs > untilMs && !(isStale && isOfScrape(timeMs, untilMs));
         if (isLater) unpicked.add(row);
@@ -403,7 +408,7 @@ export class CohortWriter {
     const { view, reader, elected } = this.#moment;
     const { table } = view;
     const mayLeap = (row: number): boolean =>
-      isCompared !== true && replica !== elected.replica && view.sourceOf(row) !== replica;
+      (isCompared !== true || table.hasEnded(row)) && replica !== elected.replica && view.sourceOf(row) !== replica;
     const mayResume = (row: number): boolean =>
       table.hasEnded(row) && (view.sourceOf(row) !== replica || table.sourceChangedMs(row) === table.lastMs(row));
     const doubted = picks.filter(
