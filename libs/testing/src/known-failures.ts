@@ -115,7 +115,6 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     what: 'A replica is elected and dies at once. Its counters differ by replica, and wait until it is back.',
     violations: [
       'delayed in c/requests_total{j2}: a@204.571=9700097971 came out 44.285 s later than through the tracker',
-      'false-reset in c/requests_total{j2}: a@189.571=9700082971 was read before b@177.271=9800070659',
     ],
   },
   {
