@@ -180,8 +180,8 @@ export class StreamMerge {
     const seenMs = reachedMs === -Infinity ? undefined : reachedMs;
     const passage = { record, headers, transaction: position.transaction, runs, epoch: elected.epoch, seenMs };
     const { open } = this;
-    const sent =
-      runs.keys.length === 0 ? undefined : records.add(stream.id, entry, clockOf(this.state, position.nowMs), runs);
+    const clockMs = clockOf(this.state, position.nowMs);
+    const sent = runs.keys.length === 0 ? undefined : records.add(stream.id, entry, clockMs, runs);
     if (sent !== undefined) sent.hasPassed = true;
     if (sent === undefined || this.#phase === 'closed') return filter.pass(passage);
     const gate = new ElectedGate(this.#viewAt(elected, position), open, sent, elected.epoch);

@@ -91,7 +91,6 @@ export class Comparison {
   readonly #mayOvertake: boolean;
   /** Whether a copy has long had a rising series that the other lacks. */
   readonly #hasOwnSeries = { old: false, fresh: false };
-
   /** Whether the new replica has never sent a series that the source goes on with. A fill would have to end that. */
   #lacksContinued = false;
 
