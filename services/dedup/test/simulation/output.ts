@@ -102,7 +102,7 @@ function followedMs(storage: SimulatedStorage, election: Election): number {
     return barrier?.ok === true && barrier.value.cluster === cluster && barrier.value.epoch === epoch;
   };
   const barrier = recordsOf(storage, TOPICS.samples).find(isBarrier);
-  // The simulated log gives a barrier the time of the newest request, which it follows.
+  // The simulated log stamps a barrier like the request before it, so that request still belongs to the old epoch.
   if (barrier !== undefined) return trueMsOf(barrier) + 1;
   const cause = storage.records(TOPICS.samples, sourcePartition).find(({ offset }) => offset === sourceOffset);
   return cause === undefined ? NaN : trueMsOf(cause);

@@ -51,7 +51,7 @@ const sharedSlab = new Slab();
 const readLater = promisify(readv);
 /** Records that are at most this far apart share a read. By default, Linux reads that far ahead anyway. */
 export const MAX_GAP_BYTES = 131_072;
-/** Takes the bytes between such records, which nobody looks at. */
+/** A shared read puts the bytes between its records here, and they are never used. */
 const gap = Buffer.allocUnsafeSlow(MAX_GAP_BYTES);
 /** Lets go of the file that was opened last. */
 let releaseLast: (() => void) | undefined;
