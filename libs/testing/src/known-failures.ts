@@ -155,6 +155,13 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     ],
   },
   {
+    test: 'simulation',
+    seed: 104_000_262,
+    subject: 'dedup',
+    what: "The elected replica's backlog reaches a shard in the millisecond of its barrier. It is taken for a standby's.",
+    violations: ['missing in c/load{j0}: a@129.157=155 did not come out'],
+  },
+  {
     test: 'differential',
     seed: 2_000_007_215,
     subject: 'dedup',
