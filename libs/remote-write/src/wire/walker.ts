@@ -31,7 +31,7 @@ export interface WalkOptions {
   readonly seriesLimits?: SeriesLimits | undefined;
   /** In a rewrite, drop series with no remaining samples. */
   readonly onlyKept?: boolean;
-  /** Pass over series of other metrics without validating them. This is not for a rewrite. */
+  /** The walker skips series of other metrics without validating them. A rewrite must not set this. */
   readonly metrics?: MetricFilter | undefined;
 }
 

@@ -20,7 +20,7 @@ const catalogues = new WeakMap<readonly Leaf[], LeafCatalogue>();
 export class LeafCatalogue {
   /** The names of the cluster label, if any leaf keeps the clusters apart. */
   readonly clusterLabels: ClusterLabels | undefined;
-  /** The parser may skip series of other metrics. It is absent if a leaf's selector has no fixed name. */
+  /** The metrics that the leaves name. There is no filter if any selector lacks a fixed name. */
   readonly metrics: MetricFilter | undefined;
   readonly #byId: ReadonlyMap<string, Leaf>;
   /** By metric, and by the tenant if they are for only one. */

@@ -199,7 +199,7 @@ export class SourceStage {
     return this.#lastSeenMs > timeMs - LOOKBACK_MS;
   }
 
-  /** Series of other metrics need not be offered. */
+  /** The metrics that its rules name. A caller may skip the series of all others. */
   get metrics(): LeafCatalogue['metrics'] {
     return this.#index.catalogue.metrics;
   }

@@ -52,7 +52,7 @@ export interface Followed {
   readonly plainUntilMs: number;
 }
 
-/** Returns a stream's time. That is the log's, unless it had an election while the log's clock stood still. */
+/** Returns the log time, but never a time before the stream's election, which dedup may date a millisecond ahead. */
 export function clockOf({ electedAtMs }: Pick<Followed, 'electedAtMs'>, logMs: number): number {
   return Math.max(logMs, electedAtMs);
 }

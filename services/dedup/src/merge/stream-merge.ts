@@ -107,7 +107,8 @@ export class StreamMerge {
     const reachedMs = previous?.reachedMs ?? Infinity;
     this.#leftOffMs = isBacklog(reachedMs, state.electedFromMs) ? reachedMs : undefined;
     // A plain stream has compared no counters, so it takes nothing that the new replica has sent as a standby.
-    // The log's clock may stand still, so the stream's own moves on by a millisecond to tell those records apart.
+    // If the log's clock stands still, records before and after the election have the same time. Dedup therefore dates
+    // the election and all later records one millisecond later.
     const isPlain = previous !== undefined && elected !== undefined && nowMs < state.plainUntilMs;
     const atMs = isPlain ? clockOf(state, nowMs) + 1 : nowMs;
     if (isPlain) {

@@ -36,7 +36,7 @@ class Trace {
   isContinued = false;
   /** Whether it has sent any sample of it, and the time of its last stale marker. */
   isSent = false;
-  /** The source's first sample after the last scrape. With one, it has nothing to come for the time between. */
+  /** What the source sent first after the last scrape. It sends in order, so no earlier sample will follow. */
   resumesWith: 'value' | 'marker' | undefined;
   endedMs = NaN;
   /** The new replica's newest sample up to the chosen scrape. */

@@ -289,7 +289,7 @@ export class CohortWriter {
       (part) => part.piece.sent.replica === replica && part.firstNew(table) < part.length,
     );
     if (parts.every((part) => part.fromMs >= untilMs + BEAT_MS)) return [];
-    // Timestamps from the future were an episode if the replica has sent earlier ones since.
+    // A replica that sends a future timestamp and then an earlier one has corrected its clock in between.
     const isTakenBack = ({ arrivedMs, receivedAtMs }: Listed, timestampMs: number): boolean =>
       timestampMs > receivedAtMs &&
       copies
