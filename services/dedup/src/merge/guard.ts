@@ -1,7 +1,9 @@
 // Says when the merge's assumptions do not hold, so that the stream has to go plain (SPEC.md, "The guard"). It is pure.
 import type { LogRecord } from '@tandem/log';
 
+import type { ReplicaLife } from '../election/replica-life.ts';
 import { setsClockBack, STEADY_MS } from '../log-time.ts';
+import { BATCHES_MS } from './waits.ts';
 
 /** A stream stays plain for this long after an assumption has failed. */
 export const PLAIN_MS = 300_000;
@@ -11,11 +13,23 @@ export const PLAIN_MS = 300_000;
  *
  * - `clock-stalled`: the log's clock shows an earlier time than before, so no wait would end until it is back there.
  * - `clock-set-back`: ingest and the sender agree with that clock, so the times that dedup remembers are wrong.
+ * - `sender-clock-ahead`: a replica's clock has leapt ahead, so timestamps do not tell which of two scrapes came first.
  */
-export type FailedAssumption = 'clock-stalled' | 'clock-set-back';
+export type FailedAssumption = 'clock-stalled' | 'clock-set-back' | 'sender-clock-ahead';
 
 /** @param clockMs the partition's clock before the record, Unix ms */
 export function failedAssumption(record: LogRecord, clockMs: number): FailedAssumption | undefined {
   if (record.timestampMs >= clockMs - STEADY_MS) return undefined;
   return setsClockBack(record, clockMs) ? 'clock-set-back' : 'clock-stalled';
+}
+
+/**
+ * Checks whether a replica stamps a time that has yet to come, although it did not at its last record. A clock that is
+ * always ahead is steady, and the merge allows for that. Batching can hide a lead of some seconds in one record and show
+ * it in the next, so a leap has to be larger.
+ *
+ * @param arrivedMs the latest time that any of Tandem's clocks has given the record, Unix ms
+ */
+export function leapsAhead(before: ReplicaLife | undefined, timestampMs: number, arrivedMs: number): boolean {
+  return before !== undefined && before.highMs <= before.heardAtMs && timestampMs > arrivedMs + BATCHES_MS;
 }

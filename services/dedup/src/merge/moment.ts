@@ -31,6 +31,8 @@ export function originOf(
   { view, elected }: Moment,
   { replica, arrivedMs }: Pick<Listed, 'replica' | 'arrivedMs'>,
 ): Origin {
-  const reachedMs = progressOf(view.situation, replica)?.reachedMs ?? Infinity;
-  return { replica, epoch: elected.epoch, seenMs: Math.min(reachedMs, arrivedMs) };
+  const reachedMs = progressOf(view.situation, replica)?.reachedMs ?? -Infinity;
+  // Dedup may have forgotten how far a replica has come, as when the log's clock was set back.
+  const seenMs = reachedMs === -Infinity ? arrivedMs : Math.min(reachedMs, arrivedMs);
+  return { replica, epoch: elected.epoch, seenMs };
 }

@@ -12,7 +12,7 @@ import { type AlikeRows, alikeRows } from '../output/alike-rows.ts';
 import { type EmittedTarget, type EmittedTargets, scrapeTimeMs } from '../output/emitted-targets.ts';
 import type { Sources } from '../output/sources.ts';
 import type { Reach } from './reach.ts';
-import { isBacklog, isOfScrape, newReachMs, patienceMs, reachMs, type Situation } from './situation.ts';
+import { isBacklog, isOfScrape, isOwed, newReachMs, patienceMs, reachMs, type Situation } from './situation.ts';
 import { BEAT_MS } from './waits.ts';
 
 /** A cohort as the output has left it. Times are Unix ms. */
@@ -87,6 +87,10 @@ export class OutputView {
   /** Checks whether a series has begun, and has not ended. */
   readonly isRunning = (row: number): boolean => !this.table.hasEnded(row) && this.isLive(row);
 
+  /** Checks whether a series was ended in the name of another replica than the one that sent its last value. */
+  readonly isReplaced = (row: number): boolean =>
+    this.table.hasEnded(row) && this.table.sourceChangedMs(row) === this.table.lastMs(row) && this.isLive(row);
+
   /** Returns a target unless all its series start anew. */
   recent(key: number): EmittedTarget | undefined {
     const target = this.targets.all.get(key);
@@ -157,9 +161,7 @@ export class OutputView {
   /** Returns the newest time at which a series of a target was ended in the name of another replica than its own. */
   replacedMs(key: number): number {
     const { table } = this;
-    const isReplaced = (row: number): boolean =>
-      table.hasEnded(row) && table.sourceChangedMs(row) === table.lastMs(row) && this.isLive(row);
-    const rows = this.targets.rowsOf(this.#mixed(key), isReplaced);
+    const rows = this.targets.rowsOf(this.#mixed(key), this.isReplaced);
     return rows.reduce((newestMs, row) => Math.max(newestMs, table.lastMs(row)), -Infinity);
   }
 
@@ -254,8 +256,7 @@ export class OutputView {
 
   /** Checks whether a standby has sent a timestamp from far ahead. A store that took it would refuse the correct ones. */
   isAheadOnStandby(sent: Candidate['sent'], timestampMs: number): boolean {
-    const { elected, electedAtMs } = this.situation;
-    return isFarAhead(timestampMs, sent.receivedAtMs) && (sent.replica !== elected || sent.arrivedMs < electedAtMs);
+    return isFarAhead(timestampMs, sent.receivedAtMs) && !isOwed(this.situation, sent);
   }
 
   /**

@@ -1,13 +1,14 @@
 import type { LogRecord } from '@tandem/log';
-import type { SamplesHeaders } from '@tandem/records';
+import { readHeader, type SamplesHeaders } from '@tandem/records';
 
 import type { Replicas } from '../election/replicas.ts';
 import type { SupplyingReplica } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { WatermarkHold } from '../output/watermark.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
-import { type FailedAssumption, failedAssumption } from './guard.ts';
+import { type FailedAssumption, failedAssumption, leapsAhead } from './guard.ts';
 import { PartitionRecords } from './sent/partition-records.ts';
+import { streamEntryOf } from './sent/read-again.ts';
 import { SampleReader } from './sent/sample-reader.ts';
 import { ticksBetween } from './situation.ts';
 import { streamState } from './stored-merge.ts';
@@ -18,7 +19,8 @@ import { SILENCE_MS } from './waits.ts';
 /** A stream that was over its budget is reported for this long. */
 const DEGRADED_MS = 900_000;
 
-const PLAIN = "the log's clock has stepped back, so only the elected replicas are forwarded for five minutes";
+const STEPPED_BACK = "the log's clock has stepped back, so only the elected replicas are forwarded for five minutes";
+const LEAPT_AHEAD = "a replica's clock has leapt ahead, so only the elected replica is forwarded for five minutes";
 
 interface ElectionKind {
   /** Whether another replica was elected before. */
@@ -50,7 +52,8 @@ export class PartitionMerges {
     return this.all.flatMap(({ open, state }) => {
       const { tenant, cluster } = state.stream.name;
       const mayHaveGaps = `cluster "${cluster}" of tenant "${tenant}" may have gaps`;
-      if (nowMs < state.plainUntilMs) return `${mayHaveGaps}, because the log's clock has stepped back`;
+      if (nowMs < state.plainUntilMs)
+        return `${mayHaveGaps}, because the log's clock has stepped back or a replica's has leapt ahead`;
       return open.unmergedAtMs > nowMs - DEGRADED_MS
         ? `${mayHaveGaps}, because its merge was over its memory budget`
         : [];
@@ -88,9 +91,36 @@ export class PartitionMerges {
   guard(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     const { nowMs } = this.#options.state.elections;
     const failed = failedAssumption(record, nowMs);
-    if (failed === undefined) return undefined;
+    if (failed === undefined) return this.#guardSender(record, transaction);
     const merges = this.all.filter(({ state }) => failed === 'clock-set-back' || state.plainUntilMs <= nowMs);
-    return merges.length === 0 ? undefined : this.#goPlain(merges, failed, record, transaction);
+    if (merges.length === 0) return undefined;
+    const { logger, partition } = this.#options;
+    const fields = { partition, streams: merges.length, seconds: (nowMs - record.timestampMs) / 1000 };
+    transaction.afterCommit(() => logger.warn(fields, STEPPED_BACK));
+    return this.#goPlain(merges, failed, record, transaction);
+  }
+
+  /** Lets a record's stream go plain if its replica's clock has leapt ahead. Only an `up` surely has that clock's time. */
+  #guardSender(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
+    const { state, sampleReader, logger } = this.#options;
+    const logMs = Math.max(state.elections.nowMs, record.timestampMs);
+    // Hardly any record has a timestamp from the future, which spares decoding the others.
+    const entry = (readHeader(record.headers, 'maxTimestampMs') ?? 0) > logMs ? streamEntryOf(record) : undefined;
+    const merge = entry && this.#merges.get(entry.streamId);
+    if (entry === undefined || merge === undefined) return undefined;
+    const { pair, span, receivedAtMs } = entry.headers;
+    const arrivedMs = Math.max(logMs, receivedAtMs);
+    const before = merge.state.replicas.get(pair?.replica ?? '');
+    if (!leapsAhead(before, span?.maxTimestampMs ?? 0, arrivedMs)) return undefined;
+    const scrapedMs = sampleReader.newestUpMs(entry);
+    if (!leapsAhead(before, scrapedMs, arrivedMs)) return undefined;
+    const fields = {
+      ...merge.state.stream.name,
+      replica: pair?.replica ?? '',
+      seconds: (scrapedMs - arrivedMs) / 1000,
+    };
+    transaction.afterCommit(() => logger.warn(fields, LEAPT_AHEAD));
+    return this.#goPlain([merge], 'sender-clock-ahead', record, transaction);
   }
 
   async #goPlain(
@@ -99,16 +129,13 @@ export class PartitionMerges {
     record: LogRecord,
     transaction: Transaction,
   ): Promise<void> {
-    const { metrics, logger, partition, store } = this.#options;
+    const { metrics, store } = this.#options;
     const position = this.positionOf(record, transaction);
     for (const merge of merges) {
       await merge.goPlain(position, failed === 'clock-set-back' ? record.timestampMs : position.nowMs);
       store(merge.state.stream.id, transaction);
     }
-    transaction.afterCommit(() => {
-      metrics.wentPlain.inc({ reason: failed }, merges.length);
-      logger.warn({ partition, streams: merges.length, seconds: (position.nowMs - record.timestampMs) / 1000 }, PLAIN);
-    });
+    transaction.afterCommit(() => metrics.wentPlain.inc({ reason: failed }, merges.length));
   }
 
   /** Starts all merges anew at a log time that lies before those that they remember. */

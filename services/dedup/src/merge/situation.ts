@@ -99,6 +99,17 @@ export function situationOf(state: Followed, elected: string, settings: MergeSet
   };
 }
 
+/** Some samples of a replica, and the log time at which they came. */
+export interface Arrival {
+  readonly replica: string;
+  readonly arrivedMs: number;
+}
+
+/** Checks whether a plain tracker has forwarded some samples, because their replica was elected when they came. */
+export function isOwed({ elected, electedAtMs }: Situation, { replica, arrivedMs }: Arrival): boolean {
+  return replica === elected && arrivedMs >= electedAtMs;
+}
+
 export function progressOf({ replicas }: Situation, name: string): Progress | undefined {
   return replicas.find(({ replica }) => replica === name);
 }

@@ -107,10 +107,10 @@ export class StreamMerge {
     const reachedMs = previous?.reachedMs ?? Infinity;
     this.#leftOffMs = isBacklog(reachedMs, state.electedFromMs) ? reachedMs : undefined;
     // A plain stream has compared no counters, so it takes nothing that the new replica has sent as a standby.
-    // If the log's clock stands still, records before and after the election have the same time. Dedup therefore dates
-    // the election and all later records one millisecond later.
+    // If the log's clock stands still, records before and after the election have the same time, and so can those around
+    // a shard's barrier. Dedup therefore dates the election and all later records one millisecond later.
     const isPlain = previous !== undefined && elected !== undefined && nowMs < state.plainUntilMs;
-    const atMs = isPlain ? clockOf(state, nowMs) + 1 : nowMs;
+    const atMs = isPlain || state.stream.shard !== undefined ? clockOf(state, nowMs) + 1 : nowMs;
     if (isPlain) {
       state.electedFromMs = atMs;
       this.#leftOffMs = undefined;

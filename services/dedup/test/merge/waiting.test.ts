@@ -81,6 +81,38 @@ describe('samples that wait at a hole', () => {
     await service.stop();
   });
 
+  test.each(['a', 'b'])('leave at once if the clock of replica %s leaps ahead', async (replica) => {
+    const { service, warnings, send, timesOf, text } = await started(HOLE);
+    await send([{ at: 151, replica, points: [['up', 176, 1]] }]);
+    expect(timesOf('x').slice(-2)).toEqual([130, 140]);
+    expect(await text()).toContain('tandem_dedup_plain_streams_total{reason="sender-clock-ahead"} 1');
+    expect(service.status().degraded).toEqual([expect.stringContaining("a replica's has leapt ahead")]);
+    expect(warnings).toEqual([{ tenant: 't', cluster: 'c', replica, seconds: 25 }]);
+    await service.stop();
+  });
+
+  test.each([
+    [
+      'an exporter stamps the future',
+      [
+        {
+          at: 151,
+          replica: 'a',
+          points: [
+            ['y', 176, 1],
+            ['up', 151, 1],
+          ],
+        },
+      ],
+    ],
+    ['a replica is always ahead', scrapes('c', 'up', { every: 10, from: 7, until: 160, delay: -25 })],
+  ] satisfies [string, readonly Request[]][])('go on waiting if %s', async (_, more) => {
+    const { service, timesOf } = await started([...HOLE, ...more]);
+    expect(timesOf('x').at(-1)).toBe(90);
+    expect(service.status().degraded).toEqual([]);
+    await service.stop();
+  });
+
   test.each([150, 240])('leave at once if the window becomes 0, after scrapes until %i s', async (until) => {
     const later = [
       ...['x', 'up'].flatMap((series) => scrapes('a', series, { every: 10, from: 150, until })),

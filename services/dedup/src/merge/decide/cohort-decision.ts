@@ -9,7 +9,7 @@ import type { Emitted } from '../output-view.ts';
 import type { Cohort, Scrape } from '../sent/cohorts.ts';
 import type { Listed } from '../sent/listed.ts';
 import type { Piece } from '../sent/piece.ts';
-import { electedHeldFromMs, heldFromMs, progressOf } from '../situation.ts';
+import { electedHeldFromMs, heldFromMs, isOwed, progressOf } from '../situation.ts';
 import { RECENT_MS, REMOVAL_INTERVALS } from '../waits.ts';
 import { CohortWriter, type Session } from '../write/cohort-writer.ts';
 import { reportMove } from '../write/move-report.ts';
@@ -185,6 +185,9 @@ export class CohortDecision {
   }
 
   async #apply(choice: Choice, isMove: boolean): Promise<'wait' | undefined> {
+    const { replica, scrape } = choice;
+    if (scrape.kind === 'end' && !this.#writer.takesMarkersOf({ replica, arrivedMs: scrape.arrivedMs }))
+      return undefined;
     if (isMove && !this.#isForced(choice) && this.#isArriving(choice)) return 'wait';
     if (this.#refused.has(choice.replica) || !(await this.#differs(choice)))
       return this.#inTurn(() => (isMove ? this.#move(choice) : this.#take(choice)));
@@ -279,17 +282,24 @@ export class CohortDecision {
     return scrape.samples < Math.min(this.#emitted.series, before.samples - before.markers);
   }
 
-  /** Compares all that a standby and the elected replica have of the cohort, also after the chosen scrape. */
+  /**
+   * Compares all that a standby and the elected replica have of the cohort, also after the chosen scrape. A cohort that
+   * only standbys have is compared among those before it starts.
+   */
   async #differs(first: Choice): Promise<boolean> {
     const { view, elected } = this.#session.moment;
     const { copies, parts } = this.#cohort;
-    const theirs = first.replica === elected.replica ? undefined : copies.get(elected.replica);
-    const newest = theirs?.findLast(({ kind }) => kind === 'data');
-    if (newest === undefined || describesScrapes(this.#key)) return false;
+    if (first.replica === elected.replica || describesScrapes(this.#key)) return false;
+    const newestOf = (replica: string): Scrape | undefined =>
+      copies.get(replica)?.findLast(({ kind }) => kind === 'data');
+    const others = [elected.replica, ...(this.#emitted.lastMs === -Infinity ? copies.keys() : [])];
+    const source = others.find((replica) => replica !== first.replica && newestOf(replica) !== undefined);
+    const newest = source === undefined ? undefined : newestOf(source);
+    if (source === undefined || newest === undefined) return false;
     // A move compares everything up to the last scrape, and a replica that is away adds nothing to that.
     if (this.#session.evidence.isAway && newest.timeMs <= this.#emitted.lastMs && this.#emitted.isRunning) return false;
     const choice = { ...first, scrape: copies.get(first.replica)?.at(-1) ?? first.scrape };
-    const emitted = { ...this.#emitted, source: elected.replica, lastMs: Infinity };
+    const emitted = { ...this.#emitted, source, lastMs: Infinity };
     const comparison = await this.#inTurn(() => new Comparison({ view, emitted, choice, parts }));
     return (await this.#verdictOf(comparison)) === 'differs';
   }
@@ -313,13 +323,11 @@ export class CohortDecision {
     if (comparison.lacksUnended && !this.#hasElectedPassed(scrape)) return 'wait';
     const verdict = await this.#verdictOf(comparison);
     // Counters that differ by replica leap at an election in any case, once the new replica sends them.
-    const isSinceElection = (later: Scrape): boolean =>
-      later.arrivedMs >= view.situation.electedAtMs && later.samples - later.markers >= scrape.samples - scrape.markers;
-    const isOwed = scrape.kind === 'end' || copies.get(replica)?.some(isSinceElection) === true;
+    const mustMove =
+      !isFill && (scrape.kind === 'end' || parts.some(({ piece }) => isOwed(view.situation, piece.sent)));
     // What it has sent as a standby ends no series, because the replica before it may be elected again and continue them.
-    const newestMs = copies.get(replica)?.at(-1)?.arrivedMs ?? -Infinity;
-    const mayEndSeries = !isFill && comparison.lacking.length > 0 && newestMs < view.situation.electedAtMs;
-    const isRefused = (verdict === 'differs' || mayEndSeries) && (isFill || !isOwed);
+    const mayEndSeries = !isFill && comparison.lacking.length > 0;
+    const isRefused = (verdict === 'differs' || mayEndSeries) && !mustMove;
     if (isRefused && isFill) this.#refused.set(replica, Infinity);
     if (verdict === 'behind') this.#leftOut += scrape.samples;
     if (verdict === 'behind' || isRefused) {
@@ -335,7 +343,7 @@ export class CohortDecision {
     const afterMs = Math.max(this.#refused.get(replica) ?? -Infinity, this.#contestedMs);
     const only = { fromMs: timeMs, untilMs: timeMs, afterMs };
     await this.#writer.take(
-      { ...only, replica, reason, arrivedFromMs: Infinity, isHeld: false, isCompared: true },
+      { ...only, replica, reason, arrivedFromMs: Infinity, isHeld: false, compared: verdict },
       emitted,
     );
     this.#describe();

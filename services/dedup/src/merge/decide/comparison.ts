@@ -6,7 +6,7 @@ import { forEachSeries } from '../sent/by-series.ts';
 import type { CounterFlags, Listed } from '../sent/listed.ts';
 import type { Part } from '../sent/part.ts';
 import type { Piece } from '../sent/piece.ts';
-import { isOfScrape, leadOverMs, mayReorder } from '../situation.ts';
+import { isBacklog, isOfScrape, leadOverMs, mayReorder } from '../situation.ts';
 import type { Choice } from './next-scrape.ts';
 import { isBehind, isFarBelow, Values } from './values.ts';
 
@@ -89,6 +89,8 @@ export class Comparison {
   /** The newest timestamp in the new replica's requests that arrived at least a grace period ago, or −∞. */
   readonly #settledMs: number;
   readonly #mayOvertake: boolean;
+  /** Whether the new replica has just sent a backlog, of which another queue may still have a part. */
+  readonly #hasResumed: boolean;
   /** Whether a copy has long had a rising series that the other lacks. */
   readonly #hasOwnSeries = { old: false, fresh: false };
   /** Whether the new replica has never sent a series that the source goes on with. A fill would have to end that. */
@@ -114,6 +116,10 @@ export class Comparison {
     const earlyMs = view.situation.nowMs - QUEUES_APART_MS;
     const settled = parts.filter(({ piece: { sent } }) => sent.replica === choice.replica && sent.arrivedMs <= earlyMs);
     this.#settledMs = settled.reduce((newestMs, { untilMs }) => Math.max(newestMs, untilMs), -Infinity);
+    this.#hasResumed = parts.some(
+      ({ piece: { sent }, fromMs }) =>
+        sent.replica === choice.replica && sent.arrivedMs > earlyMs && isBacklog(fromMs, sent.arrivedMs),
+    );
     forEachSeries(parts, { sample: (part, piece, at) => this.#read(part, piece, at), end: (row) => this.#judge(row) });
   }
 
@@ -228,7 +234,7 @@ export class Comparison {
     const { old, isHad, isSent, endedMs } = this.#trace;
     // What it sent before a pause says nothing about a series that has begun since.
     const hasLeftItOut = this.#settledMs > old.fromMs - (emitted.intervalMs || Infinity);
-    if (!isSent) return hasLeftItOut && old.fromMs < emitted.lastMs - emitted.intervalMs / 2;
+    if (!isSent) return !this.#hasResumed && hasLeftItOut && old.fromMs < emitted.lastMs - emitted.intervalMs / 2;
     // The markers of a failed scrape say nothing about the next one.
     return !isHad && [...this.#answeredMs].some((timeMs) => isOfScrape(endedMs, timeMs));
   }
@@ -254,7 +260,9 @@ export class Comparison {
     const distance = old.pace + fresh.pace > 0 ? this.#distance(onlyRises) : unpaced;
     // Dedup ignores a counter that the new replica has ended, or its last value would block all later scrapes.
     const isOver = !isHad && fresh.untilMs < this.#move.choice.scrape.timeMs;
-    const hasMoved = !isOver && fresh.untilMs > old.untilMs && fresh.last !== old.last;
+    // A counter that the last scrape lacked has had more time to rise, and must not outvote those that fall.
+    const hasHadLonger = old.untilMs < this.#dataMs - (this.#move.emitted.intervalMs || 0) / 2 && fresh.last > old.last;
+    const hasMoved = !isOver && !hasHadLonger && fresh.untilMs > old.untilMs && fresh.last !== old.last;
     if (distance === undefined && !hasMoved) return;
     const looksLikeCounter = onlyRises && old.rises >= RISES && fresh.rises >= RISES;
     this.#witnesses.push({
@@ -263,7 +271,7 @@ export class Comparison {
       looksLikeCounter,
       distance,
       hasMoved,
-      isBehind: hasMoved && isBehind(old, fresh),
+      isBehind: hasMoved && isBehind(old, fresh, this.#skewMs),
     });
   }
 

@@ -22,6 +22,8 @@ export class Values {
   fellFrom = NaN;
   fellFromMs = NaN;
   fellAtMs = NaN;
+  /** Its first value after the limit, if that shows a reset. */
+  resetTo = NaN;
   /** Its newest value that was surely read before the other replica's last one, and the time of that. */
   earlier = NaN;
   earlierMs = NaN;
@@ -32,7 +34,7 @@ export class Values {
     this.untilMs = this.most = this.#newestMs = -Infinity;
     this.rises = this.#falls = this.#gain = this.#gainMs = 0;
     this.last = this.#newest = this.earlier = this.earlierMs = NaN;
-    this.fellFrom = this.fellFromMs = this.fellAtMs = NaN;
+    this.fellFrom = this.fellFromMs = this.fellAtMs = this.resetTo = NaN;
     this.isGauge = false;
   }
 
@@ -43,6 +45,7 @@ export class Values {
       this.#gain += value - this.#newest;
       this.#gainMs += timeMs - this.#newestMs;
     }
+    if (timeMs > limitMs && this.#newestMs <= limitMs && value < this.last) this.resetTo = value;
     this.#newest = value;
     this.#newestMs = timeMs;
     if (timeMs > limitMs) return;
@@ -87,14 +90,21 @@ export function isFarBelow(low: Values, high: Values, assumesReset = true): bool
   return !mayBeReset && high.least > low.most + slack;
 }
 
-/** Checks whether the new replica read a counter before the source did, so that the store would see a false reset. */
-export function isBehind(old: Values, fresh: Values): boolean {
+/**
+ * Checks whether the new replica read a counter before the source did, so that the store would see a false reset.
+ *
+ * @param skewMs how far apart the two replicas' clocks can be, as far as their requests show
+ */
+export function isBehind(old: Values, fresh: Values, skewMs: number): boolean {
   const pace = Math.max(old.pace, fresh.pace);
   const explained = pace * (fresh.untilMs - old.untilMs + CLOCKS_APART_MS);
   if (fresh.last >= old.last) {
     const hasSeenIt = fresh.fellAtMs > old.fellAtMs - CLOCKS_APART_MS;
-    return old.hasFallen && !hasSeenIt && fresh.last > Math.max(old.last + explained, old.fellFrom / 2);
+    const mayBeEarlier = fresh.untilMs - old.fellAtMs <= skewMs;
+    return mayBeEarlier && !hasSeenIt && fresh.last > Math.max(old.last + explained, old.fellFrom / 2);
   }
+  // A replica that has missed the time before a reset cannot show it, but the source's next scrape does.
+  if (fresh.fromMs > old.untilMs && fresh.least <= old.resetTo) return false;
   // The source has shown the new replica's reset if it fell at about that time, or is nearer to the values after it.
   const fromAfter = old.last - fresh.last + pace * (fresh.untilMs - old.untilMs);
   const fromBefore = Math.abs(fresh.fellFrom - old.last + pace * (old.untilMs - fresh.fellAtMs));
@@ -102,6 +112,6 @@ export function isBehind(old: Values, fresh: Values): boolean {
   const wasAway = fresh.fellFromMs < old.fellAtMs && old.last - fresh.last <= explained;
   const isShown = old.hasFallen
     ? wasAway || fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS
-    : fromAfter < fromBefore || fresh.fellFrom > old.last + explained;
+    : fromAfter < fromBefore || (pace > 0 && fresh.fellFrom > old.last + explained);
   return !fresh.hasFallen || isShown;
 }

@@ -1,9 +1,9 @@
 // Reads a cohort's interval from the scrapes of its replicas. It is pure.
-import { SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series';
+import { HOLE_INTERVALS, SHORTEST_INTERVAL_MS } from '@tandem/prometheus/series';
 
 import { type Emitted, medianOf } from '../output-view.ts';
 import type { Copies, Scrape } from '../sent/cohorts.ts';
-import { BEAT_MS } from '../waits.ts';
+import { BEAT_MS, DELIVERY_MS } from '../waits.ts';
 
 /** Another replica's scrape fits even if jitter puts it this share of an interval too late. */
 export const JITTER = 0.03;
@@ -33,6 +33,15 @@ export function withShownPace(emitted: Emitted, copies: Copies, scrapeMs: number
   if (steps.length === 0)
     return { ...emitted, intervalMs: Math.min(medianOf(distancesTo('end', copies)), scrapeMs || Infinity) };
   return { ...emitted, isSteady, intervalMs: offBeat === 0 ? shortestMs : medianOf(steps) };
+}
+
+/**
+ * Checks whether an exporter stamps a cohort's samples: they are uneven, old, or further apart than its scrapes.
+ *
+ * @param scrapeMs the interval of its target's `up`, or NaN
+ */
+export function hasOwnTimestamps({ isSteady, lastMs, seenMs, intervalMs }: Emitted, scrapeMs: number): boolean {
+  return !isSteady || seenMs - lastMs > DELIVERY_MS || intervalMs > HOLE_INTERVALS * scrapeMs;
 }
 
 /** Returns the shortest distance between two of a replica's scrapes, or ∞. */

@@ -1,5 +1,5 @@
 import type { Label } from '@tandem/prometheus/series';
-import { listedCounters, readSamples, type TargetRuns } from '@tandem/remote-write';
+import { isUpKey, listedCounters, readSamples, type TargetRuns } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
 import { readBody, runsOf, walkBody } from '../../output/bodies.ts';
@@ -60,6 +60,18 @@ export class SampleReader {
     if (walked.ok && this.#samples.length >= entry.headers.samples) return this.#samples;
     logger.warn({ partition, offset: entry.record.offset }, 'cannot fill holes from a record: its body is unreadable');
     return undefined;
+  }
+
+  /** Returns the newest timestamp of an `up` in a record (Unix ms), or −∞. */
+  newestUpMs(entry: ReplicaRecord): number {
+    const { keys, counts } = this.runsOf(entry);
+    const samples = keys.some(isUpKey) ? this.decode(entry) : undefined;
+    let newestMs = -Infinity;
+    for (let run = 0, from = 0; samples !== undefined && run < keys.length; from += counts[run++] ?? 0) {
+      const until = isUpKey(keys[run] ?? 0) ? from + (counts[run] ?? 0) : from;
+      for (let at = from; at < until; at++) newestMs = Math.max(newestMs, samples.timestampMs(at));
+    }
+    return newestMs;
   }
 
   /** Tells for each sample of some ascending records whether its name, its type or a header makes it a counter. */

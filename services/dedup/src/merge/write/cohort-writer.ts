@@ -1,22 +1,31 @@
 import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 import type { MergeReason } from '@tandem/records';
-import { upKeyOf } from '@tandem/remote-write';
 
 import type { Origin } from '../../output/emitted-targets.ts';
 import { hasWaited } from '../deadline.ts';
 import type { Evidence } from '../evidence/evidence.ts';
-import { shortestStepMs } from '../evidence/pace.ts';
-import { wasRepeated } from '../evidence/repeated.ts';
+import { hasOwnTimestamps, shortestStepMs } from '../evidence/pace.ts';
+import { hasRepeats, wasRepeated } from '../evidence/repeated.ts';
 import { type Moment, originOf } from '../moment.ts';
 import type { Candidate, Emitted } from '../output-view.ts';
 import { type Cohort, settledMs } from '../sent/cohorts.ts';
 import type { Listed } from '../sent/listed.ts';
 import type { Piece } from '../sent/piece.ts';
-import { mayReorder, electedHeldFromMs, isBacklog, isOfScrape, isOvertaking, progressOf } from '../situation.ts';
+import {
+  type Arrival,
+  isOwed,
+  mayReorder,
+  electedHeldFromMs,
+  isBacklog,
+  isOfScrape,
+  isOvertaking,
+  progressOf,
+} from '../situation.ts';
 import { BATCHES_MS, BEAT_MS } from '../waits.ts';
-import { OwnReadings } from './counter-steps.ts';
+import { CohortCounters, type Supply } from './cohort-counters.ts';
 import type { Cause, Emission } from './emission.ts';
-import { followsOutput, mayFall } from './plain-way.ts';
+import { firstOfEach, heldOf, type Picked } from './picked.ts';
+import { followsOutput } from './plain-way.ts';
 
 /** What the decisions of one moment share. */
 export interface Session {
@@ -26,11 +35,9 @@ export interface Session {
 }
 
 /** Which samples of one replica are taken. Times are those of scrapes, Unix ms. */
-export interface Take {
-  readonly replica: string;
+export interface Take extends Supply {
   readonly reason: MergeReason;
-  /** The scrapes that are taken whole. */
-  readonly fromMs: number;
+  /** The last of the scrapes that are taken whole. */
   readonly untilMs: number;
   /** Series that are running also continue with earlier samples after this time, so that they get no gap. */
   readonly afterMs: number;
@@ -38,19 +45,12 @@ export interface Take {
   readonly arrivedFromMs: number;
   /** Whether the cohort still waits for a decision. */
   readonly isHeld: boolean;
-  /** Whether the counters of the scrapes that are taken whole have been compared with the output's. */
-  readonly isCompared?: true;
 }
 
 export interface Released {
   readonly hasEmitted: boolean;
   /** Whether some samples of the elected replica have yet to fall due. */
   readonly isHolding: boolean;
-}
-
-interface Picked extends Candidate {
-  readonly piece: Piece;
-  readonly at: number;
 }
 
 /** Carries out the decisions on one cohort: it records the samples in the series table, and has them emitted. */
@@ -64,18 +64,19 @@ export class CohortWriter {
   readonly #key: number;
   readonly #cohort: Cohort;
   readonly #isFromEarlierEpoch: boolean;
-  readonly #isElectedAway: boolean;
-  /** NaN if the output shows none. */
-  readonly #intervalMs: number;
+  /** The cohort as the output showed it before these decisions. */
+  readonly #before: Emitted;
+  readonly #counters: CohortCounters;
+  #hasOwnTimestamps: boolean | undefined;
   /** The markers of a scrape all ask about the same time. */
   #continued: { readonly afterMs: number; readonly rows: ReadonlySet<number> } | undefined;
 
   constructor({ moment, emission, evidence }: Session, key: number, cohort: Cohort, emitted: Emitted) {
-    const { epoch, lastMs } = emitted;
-    this.#intervalMs = emitted.intervalMs;
+    const { epoch, lastMs, intervalMs } = emitted;
+    this.#before = emitted;
+    this.#counters = new CohortCounters(moment, { key, cohort, intervalMs, isElectedAway: evidence.isAway });
     this.#moment = moment;
     this.#emission = emission;
-    this.#isElectedAway = evidence.isAway;
     this.#key = key;
     this.#cohort = cohort;
     this.#isFromEarlierEpoch = lastMs === -Infinity ? moment.isElection : epoch !== moment.elected.epoch;
@@ -83,10 +84,10 @@ export class CohortWriter {
 
   /** Returns whether any sample has to wait. */
   async take(take: Take, emitted: Emitted): Promise<boolean> {
-    const offered = await this.#withoutNewCounters(this.#pick(take, emitted), take);
+    const offered = await this.#counters.safeToJoin(this.#pick(take, emitted), take);
     // The standby's scrape was chosen and compared without those, so it has to be offered again.
     if ((await this.#releaseBefore(offered, take, emitted)) > 0) return true;
-    const picks = await this.#withoutFalseSteps(await this.#withoutDips(offered, take, emitted), take);
+    const picks = await this.#counters.withoutSteps(offered, take, emitted.intervalMs);
     if (picks.length === 0) return false;
     const { view } = this.#moment;
     const { table, situation } = view;
@@ -128,12 +129,10 @@ export class CohortWriter {
    */
   async release(emitted: Emitted): Promise<Released> {
     const { situation } = this.#moment.view;
-    const held = this.#held(this.unfitMs);
+    const held = this.#owed();
     const dueUntilMs = new Map<number, number>();
     let isHolding = false;
     for (const { sent, row, timestampMs, isStale } of held) {
-      // A tracker has dropped what it sent as a standby, so that goes only with a later sample of its series.
-      if (sent.arrivedMs < situation.electedAtMs) continue;
       if (hasWaited(sent.arrivedMs, isStale, emitted, situation)) dueUntilMs.set(row, timestampMs);
       else isHolding = true;
     }
@@ -142,13 +141,11 @@ export class CohortWriter {
 
   /** Emits the elected replica's waiting values that a standby's samples would shut out without standing in their place. */
   async #releaseBefore(picks: readonly Picked[], { replica, fromMs }: Take, emitted: Emitted): Promise<number> {
-    const { elected, electedAtMs } = this.#moment.view.situation;
-    const held = picks.length === 0 || replica === elected ? [] : this.#held(this.unfitMs);
+    const held = picks.length === 0 || replica === this.#moment.elected.replica ? [] : this.#owed();
     if (held.length === 0) return 0;
-    const whole = picks.filter(({ timestampMs }) => timestampMs >= fromMs);
-    const firstMs = new Map(whole.toReversed().map(({ row, timestampMs }) => [row, timestampMs]));
-    const isShutOut = ({ sent, row, timestampMs, isStale }: Picked): boolean =>
-      !isStale && sent.arrivedMs >= electedAtMs && timestampMs < (firstMs.get(row) ?? -Infinity) - emitted.intervalMs;
+    const first = firstOfEach(picks.filter(({ timestampMs }) => timestampMs >= fromMs));
+    const isShutOut = ({ row, timestampMs, isStale }: Picked): boolean =>
+      !isStale && timestampMs < (first.get(row)?.timestampMs ?? -Infinity) - emitted.intervalMs;
     const untilMs = new Map(held.filter(isShutOut).map(({ row, timestampMs }) => [row, timestampMs]));
     return this.#releaseUntil(held, untilMs, emitted);
   }
@@ -159,13 +156,12 @@ export class CohortWriter {
     untilMs: ReadonlyMap<number, number>,
     emitted: Emitted,
   ): Promise<number> {
-    const { view, reader } = this.#moment;
+    const { view } = this.#moment;
     const waited = held.filter(({ row, timestampMs }) => timestampMs <= (untilMs.get(row) ?? -Infinity));
-    const due = await this.#withoutFalseSteps(waited, { replica: view.situation.elected });
+    const due = await this.#counters.withoutFalls(waited);
     if (due.length === 0) return 0;
-    const isCounter = await reader.countersOf(recordsOf(due.filter(({ piece, at }) => mayFall(view, piece, at))));
     const intervalMs = Math.min(this.#ownStepMs(), emitted.intervalMs || Infinity);
-    const known = { isCounter, replacedMs: view.replacedMs(this.#key), intervalMs };
+    const known = { replacedMs: view.replacedMs(this.#key), intervalMs };
     return this.#emit(due, 'hole', ({ piece, at }) => followsOutput(view, piece, at, known));
   }
 
@@ -176,32 +172,23 @@ export class CohortWriter {
       !view.isLive(row) && !view.table.hasEnded(row) && view.sourceOf(row) === view.situation.elected;
     const starts = picks.filter(isForgotten);
     if (starts.length === 0) return;
-    const startsMs = new Map(starts.toReversed().map(({ row, timestampMs }) => [row, timestampMs]));
-    const earlier = this.#held(-Infinity).filter(({ row, timestampMs }) => timestampMs < (startsMs.get(row) ?? 0));
+    const first = firstOfEach(starts);
+    const earlier = this.#held(-Infinity).filter(
+      ({ row, timestampMs }) => timestampMs < (first.get(row)?.timestampMs ?? 0),
+    );
     this.#emit(earlier, 'ended', ({ row, timestampMs }) => timestampMs > view.table.lastMs(row));
   }
 
   /** Returns the elected replica's samples after a time that are newer than the last of their series, oldest first. */
   #held(afterMs: number): readonly Picked[] {
-    const { table, situation } = this.#moment.view;
-    const fromMs = electedHeldFromMs(situation);
-    // A stale marker can wait for one interval more.
-    const markersFromMs = Math.max(fromMs - (this.#intervalMs || 0), situation.electedFromMs);
-    const held: Picked[] = [];
-    for (const part of this.#cohort.parts) {
-      const { piece } = part;
-      const { sent } = piece;
-      if (sent.replica !== situation.elected || sent.arrivedMs < markersFromMs) continue;
-      for (let n = part.firstNew(table); n < part.length; n++) {
-        const at = part.index(n);
-        const row = piece.row(at);
-        const timestampMs = piece.timestampMs(at);
-        const isStale = piece.isStale(at);
-        if (timestampMs > Math.max(afterMs, table.lastMs(row)) && (isStale || sent.arrivedMs >= fromMs))
-          held.push({ sent, row, timestampMs, isStale, piece, at });
-      }
-    }
-    return held.sort((a, b) => a.timestampMs - b.timestampMs);
+    return heldOf(this.#cohort, this.#moment.view, this.#before.intervalMs).filter(
+      ({ timestampMs }) => timestampMs > afterMs,
+    );
+  }
+
+  /** Returns those of them that a plain tracker has forwarded, and that may still come out. */
+  #owed(): readonly Picked[] {
+    return this.#held(this.unfitMs).filter(({ sent }) => isOwed(this.#moment.view.situation, sent));
   }
 
   /** Checks whether a standby's sample follows a hole that the elected replica, which is late, may yet fill itself. */
@@ -220,21 +207,27 @@ export class CohortWriter {
   #isContinued(row: number, timestampMs: number): boolean {
     if (this.#continued?.afterMs !== timestampMs) {
       const stepMs = this.#ownStepMs();
-      const next = stepMs === Infinity ? [] : [...this.#firstHeldMs(timestampMs)];
-      const rows = new Set(next.flatMap(([own, nextMs]) => (nextMs < timestampMs + stepMs ? own : [])));
+      const values = stepMs === Infinity ? [] : this.#held(timestampMs).filter(({ isStale }) => !isStale);
+      const rows = new Set(values.flatMap((next) => (next.timestampMs < timestampMs + stepMs ? next.row : [])));
       this.#continued = { afterMs: timestampMs, rows };
     }
     return this.#continued.rows.has(row);
   }
 
-  #ownStepMs(): number {
-    return shortestStepMs(this.#cohort.copies.get(this.#moment.elected.replica) ?? []);
+  /**
+   * Checks whether some stale markers may be used. If an exporter stamps a series, a marker has another clock than the
+   * samples, and may stand before some that have yet to come. So only those count that a plain tracker forwards.
+   */
+  takesMarkersOf(sent: Arrival): boolean {
+    const { view } = this.#moment;
+    if (isOwed(view.situation, sent)) return true;
+    this.#hasOwnTimestamps ??=
+      hasOwnTimestamps(this.#before, view.scrapeIntervalMs(this.#key)) || hasRepeats(this.#cohort);
+    return !this.#hasOwnTimestamps;
   }
 
-  /** Returns for each series the time of the elected replica's first value after a time that is not in the output. */
-  #firstHeldMs(afterMs: number): ReadonlyMap<number, number> {
-    const values = this.#held(afterMs).filter(({ isStale }) => !isStale);
-    return new Map(values.toReversed().map(({ row, timestampMs }) => [row, timestampMs]));
+  #ownStepMs(): number {
+    return shortestStepMs(this.#cohort.copies.get(this.#moment.elected.replica) ?? []);
   }
 
   /** Emits those of one replica's samples that pass a test when their turn comes. Returns their number. */
@@ -247,6 +240,7 @@ export class CohortWriter {
     let samples = 0;
     let markers = 0;
     for (const picked of picks) {
+      if (picked.isStale && !this.takesMarkersOf(picked.sent)) continue;
       if (!passes(picked)) continue;
       const { piece, at, row, sent, timestampMs, isStale } = picked;
       if (cause === undefined || sent !== causedBy) {
@@ -310,7 +304,7 @@ export class CohortWriter {
         const row = piece.row(at);
         const timestampMs = piece.timestampMs(at);
         const timeMs = piece.timeMs(at);
-        const mayBeLeftOut = timeMs !== timestampMs || !isElected || sent.arrivedMs < situation.electedAtMs;
+        const mayBeLeftOut = timeMs !== timestampMs || !isOwed(situation, sent);
         if (timestampMs <= table.lastMs(row) || (mayBeLeftOut && isTakenBack(sent, timestampMs))) continue;
         const isStale = piece.isStale(at);
         const isLater = timeMs > untilMs && !(isStale && isOfScrape(timeMs, untilMs));
@@ -318,11 +312,12 @@ export class CohortWriter {
         // A timestamp that is far ahead counts as early, but must not overtake the samples before it.
         if (isLater || (timeMs !== timestampMs && unpicked.has(row))) continue;
         // Before a move, a series that only the new source has would stand beside those of the old one.
-        const isOwed = isElected && sent.arrivedMs >= owedFromMs && timeMs > this.unfitMs;
+        const isWaiting = isElected && sent.arrivedMs >= owedFromMs && timeMs > this.unfitMs;
         const isTaken =
           timeMs >= fromMs ||
           (view.isRunning(row)
-            ? (timeMs > afterMs || isOwed) && (!isStale || source === replica)
+            ? (timeMs > afterMs || isWaiting) &&
+              (!isStale || source === replica || (isWaiting && view.sourceOf(row) === replica))
             : sent.arrivedMs >= startsFromMs && timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
         if (isTaken) picks.push({ sent, row, timestampMs, isStale, piece, at });
       }
@@ -335,99 +330,4 @@ export class CohortWriter {
       !continued.has(row) && !unpicked.has(row) && view.isRunning(row) && view.sourceOf(row) !== replica;
     return picks.filter(({ row }) => !isAbandoned(row));
   }
-
-  /**
-   * A standby starts a counter only if the elected replica is not likely to come with other values of it. That is so if
-   * it does not know the target, or if the standby has taken over other counters of the scrape, which were compared.
-   * After an election, the counter starts with all its samples.
-   */
-  async #withoutNewCounters(picks: readonly Picked[], { replica }: Take): Promise<readonly Picked[]> {
-    const { view, reader, elected } = this.#moment;
-    const fresh = replica === elected.replica ? [] : picks.filter(({ row }) => !view.isLive(row));
-    if (fresh.length === 0) return picks;
-    const isCounterIn = await reader.countersOf(recordsOf(picks));
-    const isCounter = ({ piece, at }: Picked): boolean => isCounterIn(piece.sent, piece.position(at));
-    const { reachedMs = -Infinity } = progressOf(view.situation, elected.replica) ?? {};
-    const ownFromMs = this.#firstHeldMs(-Infinity);
-    const intervalMs = this.#intervalMs || Infinity;
-    const isInDoubt = ({ row, timestampMs }: Picked): boolean =>
-      timestampMs > reachedMs + intervalMs || (ownFromMs.get(row) ?? Infinity) < timestampMs + intervalMs;
-    const inDoubt = new Set(fresh.filter(isInDoubt).map(({ row }) => row));
-    const isCompared = picks.some((picked) => view.isLive(picked.row) && isCounter(picked));
-    const mayStart = !this.#isElectedAway && (isCompared || this.#isUnknownToElected(replica));
-    const starting = fresh.filter(({ row }) => !mayStart || inDoubt.has(row));
-    const counters = new Set(starting.filter(isCounter));
-    return picks.filter((picked) => !counters.has(picked));
-  }
-
-  /** Checks whether the elected replica has no `up` of the target, although a standby has scraped it again since. */
-  #isUnknownToElected(standby: string): boolean {
-    const { view, open, elected } = this.#moment;
-    const { inventory } = open.recent;
-    const { nowMs } = view.situation;
-    const theirs = inventory.get(standby, this.#key, nowMs);
-    if (theirs === undefined || inventory.get(elected.replica, upKeyOf(this.#key), nowMs) !== undefined) return false;
-    return theirs.sent.isGuest || theirs.sent.arrivedMs >= theirs.sinceMs + BATCHES_MS;
-  }
-
-  /**
-   * A series that has fallen behind its cohort joins with samples that no comparison has judged. Those below its last
-   * value are left out if a counter would seem to be reset.
-   */
-  async #withoutDips(picks: readonly Picked[], take: Take, { intervalMs }: Emitted): Promise<readonly Picked[]> {
-    const { view, reader } = this.#moment;
-    const { table } = view;
-    // No comparison judges a timestamp that is far ahead.
-    const isCompared = ({ piece, at, timestampMs }: Picked): boolean =>
-      take.isCompared === true && piece.timeMs(at) === timestampMs;
-    const isJudged = (picked: Picked): boolean => isCompared(picked) && picked.timestampMs >= take.fromMs;
-    const lower = picks.filter((picked) => !isJudged(picked) && mayFall(view, picked.piece, picked.at));
-    if (lower.length === 0) return picks;
-    const isCounter = await reader.countersOf(recordsOf(lower));
-    const higher = picks.filter(({ row, piece, at }) => piece.value(at) >= table.value(row));
-    const backMs = new Map(higher.map(({ row, timestampMs }) => [row, timestampMs]));
-    const isDip = (picked: Picked): boolean => {
-      const { row, timestampMs, piece, at } = picked;
-      const comesBack = timestampMs <= (backMs.get(row) ?? -Infinity);
-      if (isCounter(piece.sent, piece.position(at))) return comesBack || !isCompared(picked);
-      // Any other series may be a gauge, so it loses only a sample in whose place its last one stands.
-      return comesBack && timestampMs - table.lastMs(row) <= intervalMs;
-    };
-    const dips = new Set(lower.filter(isDip));
-    return picks.filter((picked) => !dips.has(picked));
-  }
-
-  /**
-   * Dedup compares the replicas when it moves a cohort, so it misses counters that resume after a stale marker or arrive
-   * later. This drops a resumed value that would look like a reset, and a standby's late value that would leap.
-   */
-  async #withoutFalseSteps(
-    picks: readonly Picked[],
-    { replica, isCompared }: Pick<Take, 'replica' | 'isCompared'>,
-  ): Promise<readonly Picked[]> {
-    const { view, reader, elected } = this.#moment;
-    const { table } = view;
-    const mayLeap = (row: number): boolean =>
-      (isCompared !== true || table.hasEnded(row)) && replica !== elected.replica && view.sourceOf(row) !== replica;
-    const mayResume = (row: number): boolean =>
-      table.hasEnded(row) && (view.sourceOf(row) !== replica || table.sourceChangedMs(row) === table.lastMs(row));
-    const doubted = picks.filter(
-      ({ row, isStale }) => !isStale && view.isLive(row) && (mayLeap(row) || mayResume(row)),
-    );
-    if (doubted.length === 0) return picks;
-    const rows = doubted.map(({ row }) => row);
-    const own = new OwnReadings(table, this.#cohort.parts, replica, rows);
-    const stepping = doubted.filter(({ row, timestampMs, piece, at }) => {
-      const reading = { row, timestampMs, value: piece.value(at) };
-      return (mayResume(row) && own.fallsFalsely(reading)) || (mayLeap(row) && own.leaps(reading));
-    });
-    const isCounter = await reader.countersOf(recordsOf(stepping));
-    const leftOut = new Set(stepping.filter(({ piece, at }) => isCounter(piece.sent, piece.position(at))));
-    return picks.filter((picked) => !leftOut.has(picked));
-  }
-}
-
-/** Returns them in the order of the log. */
-function recordsOf(picks: readonly Picked[]): readonly Listed[] {
-  return [...new Set(picks.map(({ piece }) => piece.sent))].sort((a, b) => a.offset - b.offset);
 }

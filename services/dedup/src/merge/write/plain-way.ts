@@ -16,7 +16,6 @@ const UNMERGED =
   "the merge is over its memory budget, so it forwards the elected replica's samples of some targets and leaves their gaps";
 
 interface TargetFacts {
-  readonly isCounter: CounterFlags;
   /** Before this time (Unix ms), the target had the series of another replica. */
   readonly replacedMs: number;
   /** The interval that the replica's own scrapes show, or NaN. */
@@ -37,7 +36,7 @@ export function mayFall(view: OutputView, piece: Piece, at: number): boolean {
 
 /**
  * Checks whether a sample of the elected replica goes out once it has waited enough. It does, unless another replica's
- * scrape stands in its place or it would make a counter fall.
+ * scrape stands in its place. The caller sees to it that no counter falls.
  */
 export function followsOutput(view: OutputView, piece: Piece, at: number, known: TargetFacts): boolean {
   const { sent } = piece;
@@ -49,10 +48,10 @@ export function followsOutput(view: OutputView, piece: Piece, at: number, known:
   if (distanceMs <= 0 || view.isAheadOnStandby(sent, timestampMs)) return false;
   if (!isRunning && timestampMs < known.replacedMs) return false;
   if (piece.isStale(at)) return isRunning || isOwn;
-  // The output of a series that has had holes shows too long an interval.
-  const intervalMs = Math.min(view.table.intervalMs(row) || Infinity, known.intervalMs || Infinity);
-  if (isRunning && !isOwn && intervalMs !== Infinity && distanceMs < intervalMs / 2) return false;
-  return !(mayFall(view, piece, at) && known.isCounter(sent, piece.position(at)));
+  // The output of a series that has had holes shows too long an interval, and so may the only replica of a plain stream.
+  const shownMs = view.situation.isPlain ? NaN : known.intervalMs;
+  const intervalMs = Math.min(view.table.intervalMs(row) || Infinity, shownMs || Infinity);
+  return !(isRunning && !isOwn && intervalMs !== Infinity && distanceMs < intervalMs / 2);
 }
 
 /** Gives up on the targets that are not loaded although a sample of theirs has waited as long as it may. */
@@ -167,9 +166,10 @@ function emitRecord(
   table.setSource(sources.idOf(elected.epoch, elected.replica), origin.seenMs);
   for (const piece of pieces) {
     const target = targets.open(piece.key);
-    const known = { isCounter, replacedMs: view.replacedMs(piece.key), intervalMs: view.scrapeIntervalMs(piece.key) };
+    const known = { replacedMs: view.replacedMs(piece.key), intervalMs: view.scrapeIntervalMs(piece.key) };
     for (let at = 0; at < piece.length; at++) {
       if (!followsOutput(view, piece, at, known)) continue;
+      if (mayFall(view, piece, at) && isCounter(sent, piece.position(at))) continue;
       table.record(piece.row(at), piece.timestampMs(at), piece.value(at), piece.isStale(at));
       target.note(piece.timeMs(at), !piece.isStale(at), origin);
       positions.push(piece.position(at));

@@ -1,4 +1,3 @@
-// When dedup switches a counter to another replica, the store must not see a reset or a leap that never happened.
 import { CLOCKS_APART_MS, type SeriesTable } from '@tandem/prometheus/series';
 
 import type { Part } from '../sent/part.ts';
@@ -42,6 +41,24 @@ export class OwnReadings {
 
   /** Checks whether a reading is further above the output than the replica has ever seen its series rise. */
   leaps({ row, timestampMs, value }: Reading): boolean {
+    const pace = this.#paceOf(row);
+    const spanMs = timestampMs - this.#table.lastMs(row) + CLOCKS_APART_MS;
+    return pace > 0 && value - this.#table.value(row) > pace * spanMs;
+  }
+
+  /** Checks whether the replica has seen a series fall after the output's last sample, and by the time of a reading. */
+  showsReset({ row, timestampMs }: Omit<Reading, 'value'>): boolean {
+    const lastMs = this.#table.lastMs(row);
+    return (this.#readings.get(row) ?? []).some(
+      (reading, at, all) =>
+        reading.timestampMs > lastMs &&
+        reading.timestampMs <= timestampMs &&
+        reading.value < (all[at - 1]?.value ?? -Infinity),
+    );
+  }
+
+  /** Returns the fastest rise between two readings, per millisecond. */
+  #paceOf(row: number): number {
     const readings = this.#readings.get(row) ?? [];
     let pace = 0;
     for (const [at, after] of readings.entries()) {
@@ -49,7 +66,6 @@ export class OwnReadings {
       if (before !== undefined && after.timestampMs > before.timestampMs)
         pace = Math.max(pace, (after.value - before.value) / (after.timestampMs - before.timestampMs));
     }
-    const spanMs = timestampMs - this.#table.lastMs(row) + CLOCKS_APART_MS;
-    return pace > 0 && value - this.#table.value(row) > pace * spanMs;
+    return pace;
   }
 }
