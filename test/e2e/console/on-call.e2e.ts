@@ -134,7 +134,7 @@ alerts: { config_file: alertmanager.yml }`;
     );
     expect(await browser.flaws('history')).toEqual([]);
     expect(await oncall('history', 'Busy')).toMatch(/^0: START.*notified pager; acknowledged by Ann \(ops\)/su);
-    expect(await oncall('list')).toMatch(/^0: no such alert is acknowledged/u);
+    expect(await oncall('list')).toMatch(/^0: no alert is acknowledged/u);
   });
 
   test('opens a posted alert from its receiver’s link, where its texts stay text', async () => {

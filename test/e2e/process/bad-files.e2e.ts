@@ -58,9 +58,26 @@ test('a start with a mistake in each kind of file runs their last good versions,
   expect((await get('/metrics')).match(/^\w+_last_reload_successful 0$/gmu)).toHaveLength(2);
   const doctor = await runTandem(['doctor', '--config.file=up.yaml'], { cwd: folder.path });
   expect(doctor.output).toMatch(/FAILING +configuration.*lgo.* store store: /su);
+  for (const command of ['ha', 'oncall']) {
+    const { exit, output } = await runTandem([command, 'list', '--config.file=up.yaml'], { cwd: folder.path });
+    expect(output).toMatch(/lgo.*last good version/su);
+    expect(exit.code).toBe(0);
+  }
 
   await Promise.all([put('up.yaml', config), put('rules.yml', RULES), put('title.tmpl', TEMPLATE)]);
   for (const files of kinds) await pager.untilTold({ alertname: 'TandemFileRefused', files }, 'resolved');
+});
+
+test('doctor names an instance that does not report any more, for as long as its alert fires', async () => {
+  const labels = { alertname: 'TandemInstanceDown', instance: 'tandem-2:9460' };
+  const doctorAfter = async (endsAt: Date): Promise<string> => {
+    const body = JSON.stringify([{ labels, startsAt: new Date(Date.now() - 60_000), endsAt }]);
+    const headers = { 'content-type': 'application/json' };
+    expect((await fetch(`${tandem.url}/api/v2/alerts`, { method: 'POST', headers, body })).status).toBe(200);
+    return (await runTandem(['doctor', '--config.file=up.yaml'], { cwd: folder.path })).output;
+  };
+  expect(await doctorAfter(new Date(Date.now() + 300_000))).toMatch(/warning +instances.*tandem-2:9460/su);
+  expect(await doctorAfter(new Date(Date.now() - 1000))).not.toContain('tandem-2:9460');
 });
 
 test('without a good version only the rules stop, and they return once they are mended', async () => {

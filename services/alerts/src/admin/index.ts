@@ -1,4 +1,4 @@
-export { alertCounts, alertsClientOf } from './client/client.ts';
+export { alertCounts, alertsClientOf, firingLabels } from './client/client.ts';
 export { alertsHandlers, ownAlertsHandlers } from './console/handlers.ts';
 export type { ClientConfig } from './client/context.ts';
 export { liveMembers } from './client/members.ts';

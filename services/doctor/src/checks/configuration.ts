@@ -51,5 +51,10 @@ export async function checkConfiguration({ loaded, problems }: Inspected): Promi
   }
   const { rollup, alerts, web } = config;
   const files = [...rollup.rule_files, ...rollup.stream_aggregation_files, alerts.config_file, web.config_file];
-  return { summary: [file ?? 'defaults, flags and environment', ...files].filter(Boolean).join(', '), findings };
+  return {
+    summary: [file ?? 'no tandem.yaml here, so only defaults, flags and environment', ...files]
+      .filter(Boolean)
+      .join(', '),
+    findings,
+  };
 }

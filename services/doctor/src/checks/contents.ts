@@ -25,6 +25,7 @@ import { lossesReader } from '../losses/read-losses.ts';
 import { servesAlertsOnly } from './alerts-only.ts';
 import { type Check, inWords, type Outcome, runCheck } from './check.ts';
 import { measureClock } from './clock.ts';
+import { downInstances } from './down-instances.ts';
 import { adviseOnEncoding } from './encoding.ts';
 import { type Located, outOfSight } from './locate.ts';
 import { judgeAudit, judgeSenders, pairFindingsOn } from './pairs.ts';
@@ -47,7 +48,13 @@ export const CHECKS: Readonly<Record<string, (seen: Seen) => Promise<Outcome>>> 
     judgeLag(await measureLag(log, config(), { now, signal: stopping })),
   instances: async (seen) => {
     const facts = await seen.facts;
-    return judgeInstances(facts, seen, await servesAlertsOnly(seen.context, facts));
+    const outcome = judgeInstances(facts, seen, await servesAlertsOnly(seen.context, facts));
+    const servesAlerts = facts.instances.some(
+      ({ isSilent, report }) => !isSilent && report.services.includes('alerts'),
+    );
+    if (!servesAlerts || !('findings' in outcome)) return outcome;
+    const { findings, note } = await downInstances(seen.context, Math.ceil(seen.timeoutMs / 4));
+    return { summary: outcome.summary + note, findings: [...outcome.findings, ...findings] };
   },
   clocks: async ({ facts, pairs, offsetMs }) =>
     judgeClocks(await facts, offsetMs, (await pairs.catch(() => undefined))?.pairs ?? []),

@@ -5,22 +5,26 @@ import { CommandExit } from '@tandem/admin/command-exit';
 
 /** Runs `tandem hash-password`. Prometheus drops the white space around a `password_file`'s text, and so does this. */
 export async function printHash(): Promise<number> {
-  const password = (await readLine()).trim();
+  // A terminal shows nothing of what is typed, so a slip would go unnoticed.
+  const [password = '', ...again] = await readLines(process.stdin.isTTY ? ['Password: ', 'Again: '] : ['']);
   if (password === '') throw CommandExit.usage('cannot hash the password: it is empty');
+  if (again.some((other) => other !== password)) throw CommandExit.usage('cannot hash the password: the two differ');
   console.log(await hashPassword(password));
   return 0;
 }
 
-/** A terminal shows nothing of what is typed, because the reader has no output. */
-async function readLine(): Promise<string> {
+/** Reads one trimmed line after each prompt. It is empty if the input has ended. */
+async function readLines(prompts: readonly string[]): Promise<readonly string[]> {
   const { stdin, stderr } = process;
-  const lines = createInterface({ input: stdin, terminal: stdin.isTTY });
-  if (stdin.isTTY) stderr.write('Password: ');
-  try {
-    for await (const line of lines) return line;
-    return '';
-  } finally {
-    lines.close();
+  const reader = createInterface({ input: stdin, terminal: stdin.isTTY });
+  const lines = reader[Symbol.asyncIterator]();
+  const answers: string[] = [];
+  for (const prompt of prompts) {
+    stderr.write(prompt);
+    const line = await lines.next();
+    answers.push(line.done === true ? '' : line.value.trim());
     if (stdin.isTTY) stderr.write('\n');
   }
+  reader.close();
+  return answers;
 }

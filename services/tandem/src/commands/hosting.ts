@@ -1,8 +1,10 @@
+import { CommandExit } from '@tandem/admin/command-exit';
 import { operatorName } from '@tandem/admin/command/operator-name';
 import type { Hosting } from '@tandem/admin/command/run-operation';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import type { TandemHost } from '../catalogue.ts';
+import { lastGoodConfig } from '../setup/config/config-file.ts';
 import { configFromText, inspectConfig, loadConfig } from '../setup/config/load.ts';
 import type { TandemConfig } from '../setup/config/schema.ts';
 import { inspectInstallation, installationOf } from '../setup/installation.ts';
@@ -11,9 +13,19 @@ import { openExistingLog } from '../setup/log/existing-log.ts';
 import { VERSION } from '../version.ts';
 import { tandemFlags } from './parsing/key-flags.ts';
 
+/** A service goes on while its file has a mistake, so the commands that people use on it have to work too. */
+function configInForce(argv: readonly string[]): TandemConfig {
+  const { loaded, problems } = inspectConfig(argv);
+  if (loaded !== undefined && problems.length === 0) return loaded.config;
+  const lastGood = loaded === undefined ? lastGoodConfig(argv) : undefined;
+  if (lastGood === undefined) throw CommandExit.usage(problems.join('\n'));
+  console.error(`warning: ${problems.join('; ')}\nThis command uses the last good version of the configuration.`);
+  return lastGood.config;
+}
+
 function hostOf(argv: readonly string[]): TandemHost {
   let loaded: TandemConfig | undefined;
-  const load = (): TandemConfig => (loaded ??= loadConfig(argv).config);
+  const load = (): TandemConfig => (loaded ??= configInForce(argv));
   return {
     version: VERSION,
     argv,
@@ -32,7 +44,8 @@ function hostOf(argv: readonly string[]): TandemHost {
       return findCluster(clusters, { tenant, cluster }).tenant;
     },
     drivers() {
-      const config = load();
+      // These commands change the log as the file says, so an earlier version of it will not do.
+      const { config } = loadConfig(argv);
       const logger = createLogger({ level: 'warn', format: config.log.format });
       return { config, logger, open: () => openDriver(config, logger), openKafka: () => openKafka(config, logger) };
     },

@@ -5,8 +5,8 @@ import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { followSpread } from '@tandem/topics/setup';
 
 import { VERSION } from '../version.ts';
-import { ConfigFile } from './config/config-file.ts';
-import { inspectConfig, type LoadedConfig, sourcesOf } from './config/load.ts';
+import { lastGoodConfig } from './config/config-file.ts';
+import { inspectConfig } from './config/load.ts';
 import type { TandemConfig } from './config/schema.ts';
 import { instancesTopicOf, openLeases } from './log/drivers.ts';
 import { isLogMissing, openExistingLog } from './log/existing-log.ts';
@@ -15,18 +15,10 @@ import { clientSecretFiles } from './secret-files.ts';
 import { securityOf } from './security.ts';
 
 export function inspectInstallation(argv: readonly string[]): Inspected {
-  const { loaded = lastGoodConfig(argv), problems } = inspectConfig(argv);
-  return { loaded: loaded && { ...loaded, installation: installationOf(loaded.config) }, problems };
-}
-
-/** Returns what a service runs with while its file is invalid, if a copy is known. */
-function lastGoodConfig(argv: readonly string[]): LoadedConfig | undefined {
-  try {
-    const { loaded } = new ConfigFile(() => sourcesOf(argv));
-    return { ...loaded, warnings: ['The other checks use the last good version of the configuration.'] };
-  } catch {
-    return undefined;
-  }
+  const { loaded, problems } = inspectConfig(argv);
+  const usable = loaded ?? lastGoodConfig(argv);
+  const warnings = loaded?.warnings ?? ['The other checks use the last good version of the configuration.'];
+  return { loaded: usable && { ...usable, warnings, installation: installationOf(usable.config) }, problems };
 }
 
 export function installationOf(config: TandemConfig): Installation {

@@ -5,7 +5,7 @@ import type { AlertCounts } from '@tandem/api/overview';
 import { oneLine } from '@tandem/runtime/http-client';
 import { z } from 'zod';
 
-import type { AcknowledgementView, GroupView, SilenceView, StatusView } from '../../api/views.ts';
+import type { AcknowledgementView, AlertView, GroupView, SilenceView, StatusView } from '../../api/views.ts';
 import { Cached } from './cached.ts';
 import type { ClientContext } from './context.ts';
 import { parseGroups } from './parse-groups.ts';
@@ -109,6 +109,20 @@ export function alertCounts(context: ClientContext): Promise<AlertCounts | null>
           : { health: healthOf(rank), count: worst.length, names: firstFew(names.map(shorten), 3) },
       isCritical: firing.some((alert) => alert.rank === 0),
     };
+  });
+}
+
+/**
+ * Returns the labels of the alerts with one name that have not ended, even if they are silenced or acknowledged.
+ *
+ * @returns null without an alerts service
+ * @throws {Refused} if it cannot be reached, or a `LogError` if it cannot be looked up
+ */
+export function firingLabels(context: ClientContext, name: string): Promise<readonly AlertView['labels'][] | null> {
+  return orNull(async () => {
+    const query = new URLSearchParams({ filter: `alertname=${JSON.stringify(name)}` });
+    const alerts = await alertsClientOf(context).call<readonly AlertView[]>({ method: 'GET', path: '/alerts', query });
+    return alerts.map(({ labels }) => labels);
   });
 }
 

@@ -5,7 +5,7 @@ import { type ConfigSources, peekConfig } from '@tandem/runtime/config';
 import { readTextFile } from '@tandem/runtime/config/text-file';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { type LoadedConfig, loadServiceConfig } from './load.ts';
+import { type LoadedConfig, loadServiceConfig, sourcesOf } from './load.ts';
 import { DEFAULT_STORAGE_PATH, tandemSchema } from './schema.ts';
 
 interface ReadVersion {
@@ -63,5 +63,14 @@ export class ConfigFile {
 
   #sourcesOf({ seen }: FilesVersion<null>): ConfigSources {
     return { ...this.#sources(), readFile: (path) => readOnce(seen.texts, path, readTextFile) };
+  }
+}
+
+/** Returns what a service runs with while its file is invalid, if a copy is known. */
+export function lastGoodConfig(argv: readonly string[]): LoadedConfig | undefined {
+  try {
+    return new ConfigFile(() => sourcesOf(argv)).loaded;
+  } catch {
+    return undefined;
   }
 }

@@ -43,7 +43,8 @@ async function call(host: ClientHost, request: Omit<ApiCall, 'path'>): Promise<A
     comment || NOTHING,
   ]);
   const notes = [...new Set(result.flatMap(({ warning }) => warning ?? []))];
-  if (rows.length === 0) return { result, text: '', nothing: 'no such alert is acknowledged' };
+  const which = request.query?.size === 0 ? 'no alert' : 'no such alert';
+  if (rows.length === 0) return { result, text: '', nothing: `${which} is acknowledged` };
   const end = request.method === 'DELETE' ? 'TAKEN-BACK' : 'UNTIL';
   return { result, text: formatTable(['ALERT', 'BY', end, 'COMMENT'], rows), notes };
 }
