@@ -14,7 +14,7 @@ stream:
   encoding: compact
   kafka:
     brokers: [kafka.example.org:9093] # YOURS
-    replication_factor: 3
+    replication_factor: 3 # at most the number of brokers
     tls:
       enabled: true
       # ca_file: kafka-ca.crt # if the brokers have a private authority
