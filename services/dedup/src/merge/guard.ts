@@ -5,9 +5,6 @@ import type { ReplicaLife } from '../election/replica-life.ts';
 import { setsClockBack, STEADY_MS } from '../log-time.ts';
 import { BATCHES_MS } from './waits.ts';
 
-/** A stream stays plain for this long after an assumption has failed. */
-export const PLAIN_MS = 300_000;
-
 /**
  * The merge measures all waits in log time, which never runs backwards.
  *
@@ -16,6 +13,16 @@ export const PLAIN_MS = 300_000;
  * - `sender-clock-ahead`: a replica's clock has leapt ahead, so timestamps do not tell which of two scrapes came first.
  */
 export type FailedAssumption = 'clock-stalled' | 'clock-set-back' | 'sender-clock-ahead';
+
+/**
+ * A stream stays plain for this long after an assumption has failed. Dedup soon knows the replicas again once its own
+ * clock is right. A sender's wrong timestamps stay among those that the merge looks at for longer.
+ */
+export const PLAIN_MS: Readonly<Record<FailedAssumption, number>> = {
+  'clock-stalled': 120_000,
+  'clock-set-back': 120_000,
+  'sender-clock-ahead': 300_000,
+};
 
 /** @param clockMs the partition's clock before the record, Unix ms */
 export function failedAssumption(record: LogRecord, clockMs: number): FailedAssumption | undefined {

@@ -6,7 +6,7 @@ import type { SupplyingReplica } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { WatermarkHold } from '../output/watermark.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
-import { type FailedAssumption, failedAssumption, leapsAhead } from './guard.ts';
+import { type FailedAssumption, failedAssumption, leapsAhead, PLAIN_MS } from './guard.ts';
 import { PartitionRecords } from './sent/partition-records.ts';
 import { streamEntryOf } from './sent/read-again.ts';
 import { SampleReader } from './sent/sample-reader.ts';
@@ -19,7 +19,7 @@ import { SILENCE_MS } from './waits.ts';
 /** A stream that was over its budget is reported for this long. */
 const DEGRADED_MS = 900_000;
 
-const STEPPED_BACK = "the log's clock has stepped back, so only the elected replicas are forwarded for five minutes";
+const STEPPED_BACK = "the log's clock has stepped back, so only the elected replicas are forwarded for two minutes";
 const LEAPT_AHEAD = "a replica's clock has leapt ahead, so only the elected replica is forwarded for five minutes";
 
 interface ElectionKind {
@@ -131,8 +131,9 @@ export class PartitionMerges {
   ): Promise<void> {
     const { metrics, store } = this.#options;
     const position = this.positionOf(record, transaction);
+    const fromMs = failed === 'clock-set-back' ? record.timestampMs : position.nowMs;
     for (const merge of merges) {
-      await merge.goPlain(position, failed === 'clock-set-back' ? record.timestampMs : position.nowMs);
+      await merge.goPlain(position, fromMs + PLAIN_MS[failed]);
       store(merge.state.stream.id, transaction);
     }
     transaction.afterCommit(() => metrics.wentPlain.inc({ reason: failed }, merges.length));

@@ -12,7 +12,7 @@ import { unsettledTargets } from './decide/unsettled-targets.ts';
 import { isElectedAway } from './evidence/absence.ts';
 import { Evidence } from './evidence/evidence.ts';
 import { hasOpenHole } from './evidence/open-holes.ts';
-import { PLAIN_MS } from './guard.ts';
+
 import type { Moment } from './moment.ts';
 import { OutputView } from './output-view.ts';
 import { readAhead } from './relay/read-ahead.ts';
@@ -142,10 +142,10 @@ export class StreamMerge {
     if (state.elected !== undefined && this.isActive) await this.#emitAllWaiting(state.elected, state, position);
   }
 
-  /** Emits all that waits, and forwards only the elected replica for some minutes from a log time on. */
-  async goPlain(position: Position, fromMs: number): Promise<void> {
+  /** Emits all that waits, and forwards only the elected replica until a log time. */
+  async goPlain(position: Position, untilMs: number): Promise<void> {
     await this.release(position);
-    this.state.plainUntilMs = fromMs + PLAIN_MS;
+    this.state.plainUntilMs = untilMs;
     this.reset();
     this.#finish(NOTHING_WAITS, position);
   }

@@ -62,13 +62,13 @@ describe('samples that wait at a hole', () => {
     expect(warnings).toEqual([{ samples: 2 }]);
   });
 
-  test('leave at once if the clock steps back, and the stream is plain for five minutes', async () => {
+  test('leave at once if the clock steps back, and the stream is plain for two minutes', async () => {
     const { service, send, timesOf, text } = await started(HOLE);
-    await send(['a', 'b'].flatMap((replica) => scrapes(replica, 'up', { every: 10, from: -3600, until: -3400 })));
+    await send(['a', 'b'].flatMap((replica) => scrapes(replica, 'up', { every: 10, from: -3600, until: -3500 })));
     expect(timesOf('x').slice(-2)).toEqual([130, 140]);
     expect(await text()).toContain('tandem_dedup_plain_streams_total{reason="clock-set-back"} 1');
     expect(service.status().degraded).toEqual([expect.stringContaining("the log's clock has stepped back")]);
-    await send(['a', 'b'].flatMap((replica) => scrapes(replica, 'up', { every: 10, from: -3400, until: -3280 })));
+    await send(['a', 'b'].flatMap((replica) => scrapes(replica, 'up', { every: 10, from: -3500, until: -3460 })));
     expect(service.status().degraded).toEqual([]);
     await service.stop();
   });
