@@ -12,7 +12,6 @@ import { unsettledTargets } from './decide/unsettled-targets.ts';
 import { isElectedAway } from './evidence/absence.ts';
 import { Evidence } from './evidence/evidence.ts';
 import { hasOpenHole } from './evidence/open-holes.ts';
-
 import type { Moment } from './moment.ts';
 import { OutputView } from './output-view.ts';
 import { readAhead } from './relay/read-ahead.ts';
