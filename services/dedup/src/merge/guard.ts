@@ -31,12 +31,15 @@ export function failedAssumption(record: LogRecord, clockMs: number): FailedAssu
 }
 
 /**
- * Checks whether a replica stamps a time that has yet to come, although it did not at its last record. A clock that is
- * always ahead is steady, and the merge allows for that. Batching can hide a lead of some seconds in one record and show
- * it in the next, so a leap has to be larger.
+ * Checks whether a timestamp is so far in the future that batching cannot have hidden that in the records before.
  *
- * @param arrivedMs the latest time that any of Tandem's clocks has given the record, Unix ms
+ * @param arrivedMs the latest time that any of Tandem's clocks has given its record, Unix ms
  */
-export function leapsAhead(before: ReplicaLife | undefined, timestampMs: number, arrivedMs: number): boolean {
-  return before !== undefined && before.highMs <= before.heardAtMs && timestampMs > arrivedMs + BATCHES_MS;
+export function isAhead(timestampMs: number, arrivedMs: number): boolean {
+  return timestampMs > arrivedMs + BATCHES_MS;
+}
+
+/** Checks that a replica's newest timestamp was not in the future at its last record. One that always is counts as steady. */
+export function wasOnTime({ highMs, heardAtMs }: ReplicaLife): boolean {
+  return highMs <= heardAtMs;
 }

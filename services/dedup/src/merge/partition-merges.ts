@@ -1,12 +1,14 @@
 import type { LogRecord } from '@tandem/log';
+import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { readHeader, type SamplesHeaders } from '@tandem/records';
 
+import type { ReplicaLife } from '../election/replica-life.ts';
 import type { Replicas } from '../election/replicas.ts';
 import type { SupplyingReplica } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { WatermarkHold } from '../output/watermark.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
-import { type FailedAssumption, failedAssumption, leapsAhead, PLAIN_MS } from './guard.ts';
+import { type FailedAssumption, failedAssumption, isAhead, PLAIN_MS, wasOnTime } from './guard.ts';
 import { PartitionRecords } from './sent/partition-records.ts';
 import { streamEntryOf } from './sent/read-again.ts';
 import { SampleReader } from './sent/sample-reader.ts';
@@ -35,6 +37,8 @@ export class PartitionMerges {
   readonly #merges = new Map<string, StreamMerge>();
   /** The streams that an election has reached at the current record, and whether that made a seam. */
   readonly #elected = new Map<StreamMerge, boolean>();
+  /** The log time at which a replica began to send future timestamps. Their `up` may follow through another queue. */
+  readonly #leaptAtMs = new WeakMap<ReplicaLife, number>();
 
   constructor(options: Omit<MergeOptions, 'sampleReader' | 'records'>, restored: Iterable<StreamState>) {
     const sampleReader = new SampleReader(options);
@@ -110,13 +114,16 @@ export class PartitionMerges {
     if (entry === undefined || merge === undefined) return undefined;
     const { pair, span, receivedAtMs } = entry.headers;
     const arrivedMs = Math.max(logMs, receivedAtMs);
-    const before = merge.state.replicas.get(pair?.replica ?? '');
-    if (!leapsAhead(before, span?.maxTimestampMs ?? 0, arrivedMs)) return undefined;
+    const life = merge.state.replicas.get(pair?.replica ?? '');
+    if (life === undefined || !isAhead(span?.maxTimestampMs ?? 0, arrivedMs)) return undefined;
+    if (wasOnTime(life)) this.#leaptAtMs.set(life, logMs);
+    if (logMs > (this.#leaptAtMs.get(life) ?? -Infinity) + QUEUES_APART_MS) return undefined;
     const scrapedMs = sampleReader.newestUpMs(entry);
-    if (!leapsAhead(before, scrapedMs, arrivedMs)) return undefined;
+    if (!isAhead(scrapedMs, arrivedMs)) return undefined;
+    this.#leaptAtMs.delete(life);
     const fields = {
       ...merge.state.stream.name,
-      replica: pair?.replica ?? '',
+      replica: life.replica,
       seconds: (scrapedMs - arrivedMs) / 1000,
     };
     transaction.afterCommit(() => logger.warn(fields, LEAPT_AHEAD));

@@ -91,6 +91,16 @@ describe('samples that wait at a hole', () => {
     await service.stop();
   });
 
+  test('leave at once if the `up` of such a scrape comes after its other series', async () => {
+    const { service, send, timesOf } = await started(HOLE);
+    await send([
+      { at: 151, replica: 'b', points: [['y', 176, 1]] },
+      { at: 153, replica: 'b', points: [['up', 176, 1]] },
+    ]);
+    expect(timesOf('x').slice(-2)).toEqual([130, 140]);
+    await service.stop();
+  });
+
   test.each([
     [
       'an exporter stamps the future',
