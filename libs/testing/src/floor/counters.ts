@@ -21,7 +21,8 @@ export function falseSteps(series: SeriesRun, values: readonly Delivered[], cloc
       const isReset = copies.some((copy) => mayFall(copy, from.timestampMs - slackMs, to.timestampMs + slackMs));
       return isReset && !areApart(copies, slackMs) ? [] : [{ kind: 'falls', from, to }];
     }
-    const most = Math.max(...copies.map(fastestGain)) * (to.timestampMs - from.timestampMs + slackMs + LEAP_MS);
+    const gain = series.gain ?? Math.max(...copies.map(fastestGain));
+    const most = gain * (to.timestampMs - from.timestampMs + slackMs + LEAP_MS);
     return most > 0 && to.value - from.value > most ? [{ kind: 'leaps', from, to }] : [];
   });
 }

@@ -62,7 +62,7 @@ export function floorText({ rule, series, detail }: FloorViolation): string {
 function judge(kept: Kept, around: Surroundings): readonly FloorViolation[] {
   const findings = [
     ...judgeDelivery(kept, around),
-    ...judgeMarkers(kept, around.run),
+    ...judgeMarkers(kept, around),
     ...judgeOrigin(kept),
     ...judgeSteps(kept, around.run),
   ];
@@ -179,13 +179,14 @@ function fallsBehindMs({ series, ours }: Kept, { timestampMs, arrivedMs, replica
 }
 
 /** A series that the elected replica continues at its own pace gets nobody else's stale marker. */
-function* judgeMarkers({ plain, ours }: Kept, { clocksApartMs = 0 }: PairRun): Iterable<Finding> {
+function* judgeMarkers({ plain, ours }: Kept, { run, target }: Surroundings): Iterable<Finding> {
+  const { clocksApartMs = 0 } = run;
   for (const marker of ours) {
     if (!marker.stale || marker.source?.isElected === true) continue;
     const at = plain.findIndex(({ timestampMs }) => timestampMs >= marker.timestampMs + clocksApartMs);
     const from = plain.findLastIndex(({ timestampMs }) => timestampMs < marker.timestampMs - clocksApartMs);
     const next = plain[at];
-    if (next === undefined || from < 0) continue;
+    if (next === undefined || from < 0 || wasDeposed(next, marker, target)) continue;
     const stepTo = (index: number): number =>
       (plain[index]?.timestampMs ?? NaN) - (plain[index - 1]?.timestampMs ?? NaN);
     const paceMs = Math.max(stepTo(from) || 0, stepTo(at + 1) || 0);
@@ -198,6 +199,16 @@ function* judgeMarkers({ plain, ours }: Kept, { clocksApartMs = 0 }: PairRun): I
         `${pointText({ ...marker, ...marker.source })} ends it, despite ${pointText(next)}`,
       ];
   }
+}
+
+/** Checks whether a sample's replica was not the elected one when a marker came out, and was elected again since. */
+function wasDeposed({ replica, arrivedMs }: Delivered, { storedMs }: Stored, target: readonly Kept[]): boolean {
+  const forwarded = target.flatMap(({ series }) => series.delivered.filter(({ isElected }) => isElected));
+  const last = forwarded
+    .filter((sample) => sample.arrivedMs <= storedMs)
+    .toSorted((a, b) => a.arrivedMs - b.arrivedMs)
+    .at(-1);
+  return arrivedMs > storedMs && last !== undefined && last.replica !== replica;
 }
 
 /** Every value is one that a replica has sent, and no timestamp comes twice, unless each was elected when it sent it. */

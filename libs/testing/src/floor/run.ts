@@ -27,6 +27,8 @@ export interface SeriesRun {
   /** Series with the same text here are scraped together. */
   readonly target: string;
   readonly isCounter: boolean;
+  /** What a counter truly gains per ms, for those who know it. Few samples with resets between them do not show that. */
+  readonly gain?: number;
   /** An `up` always has the time of its scrape. */
   readonly isUp: boolean;
   /** The longest distance between two of its samples when nothing fails. */

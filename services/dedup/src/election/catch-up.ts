@@ -37,6 +37,8 @@ export interface RequestTimes {
   readonly nowMs: number;
   /** Whether it has an `up`. Any other series may have timestamps of its own, which are always old. */
   readonly hasUp: boolean;
+  /** Whether these are only one shard's samples, which can be an interval older than the newest of their request. */
+  readonly isPart?: boolean;
 }
 
 /**
@@ -45,11 +47,11 @@ export interface RequestTimes {
  * anew whenever a backlog has gained ten seconds. A sender that has restarted, or stays late, is not catching up.
  */
 export function catchUpAfter(before: CatchUp | undefined, request: RequestTimes): CatchUp {
-  const { newestMs, receivedAtMs, nowMs, hasUp } = request;
+  const { newestMs, receivedAtMs, nowMs, hasUp, isPart = false } = request;
   const reachedMs = Math.min(newestMs, receivedAtMs);
   const delayMs = receivedAtMs - reachedMs;
-  if (before === undefined) return { reachedMs, delayMs, pauseMs: 0, resumedMs: 0, ...IN_TIME };
-  const isLate = delayMs > before.delayMs + BATCHES_MS;
+  if (before === undefined) return { reachedMs, delayMs, pauseMs: 0, resumedMs: 0, ...IN_TIME, behindMs: delayMs };
+  const isLate = delayMs > Math.max(before.delayMs + BATCHES_MS, isPart ? DELIVERY_MS : 0);
   const isSure = isCatchingUp(before, nowMs) && !before.isInDoubt;
   const usualMs = isCatchingUp(before, nowMs) ? before.usualMs : before.delayMs;
   const catchingUp = { untilMs: nowMs + OVERTAKEN_MS, behindMs: delayMs, isInDoubt: !hasUp && !isSure, usualMs };

@@ -1,9 +1,11 @@
 // Says when the merge's assumptions do not hold, so that the stream has to go plain (SPEC.md, "The guard"). It is pure.
 import type { LogRecord } from '@tandem/log';
+import { CLOCKS_APART_MS } from '@tandem/prometheus/series';
 
+import { isCatchingUp, OVERTAKEN_MS } from '../election/catch-up.ts';
 import type { ReplicaLife } from '../election/replica-life.ts';
 import { setsClockBack, STEADY_MS } from '../log-time.ts';
-import { BATCHES_MS } from './waits.ts';
+import { BATCHES_MS, SILENCE_MS } from './waits.ts';
 
 /**
  * The merge measures all waits in log time, which never runs backwards.
@@ -11,8 +13,9 @@ import { BATCHES_MS } from './waits.ts';
  * - `clock-stalled`: the log's clock shows an earlier time than before, so no wait would end until it is back there.
  * - `clock-set-back`: ingest and the sender agree with that clock, so the times that dedup remembers are wrong.
  * - `sender-clock-ahead`: a replica's clock has leapt ahead, so timestamps do not tell which of two scrapes came first.
+ * - `senders-behind`: all replicas stay far behind Tandem's clock, so that clock would not show such a leap.
  */
-export type FailedAssumption = 'clock-stalled' | 'clock-set-back' | 'sender-clock-ahead';
+export type FailedAssumption = 'clock-stalled' | 'clock-set-back' | 'sender-clock-ahead' | 'senders-behind';
 
 /**
  * A stream stays plain for this long after an assumption has failed. Dedup soon knows the replicas again once its own
@@ -22,6 +25,7 @@ export const PLAIN_MS: Readonly<Record<FailedAssumption, number>> = {
   'clock-stalled': 120_000,
   'clock-set-back': 120_000,
   'sender-clock-ahead': 300_000,
+  'senders-behind': 300_000,
 };
 
 /** @param clockMs the partition's clock before the record, Unix ms */
@@ -42,4 +46,22 @@ export function isAhead(timestampMs: number, arrivedMs: number): boolean {
 /** Checks that a replica's newest timestamp was not in the future at its last record. One that always is counts as steady. */
 export function wasOnTime({ highMs, heardAtMs }: ReplicaLife): boolean {
   return highMs <= heardAtMs;
+}
+
+/** Checks whether a timestamp is further in the past than the clocks of a pair may be apart. */
+export function isBehind(timestampMs: number, arrivedMs: number): boolean {
+  return timestampMs < arrivedMs - CLOCKS_APART_MS;
+}
+
+/**
+ * Checks whether all replicas that are sending are behind, and not catching up. That is how a pair looks if Tandem's
+ * own clock is ahead. A replica that has just been heard for the first time may yet turn out to have a backlog.
+ */
+export function stayBehind(replicas: readonly ReplicaLife[], nowMs: number): boolean {
+  const sending = replicas.filter(({ silentMs }) => silentMs <= SILENCE_MS);
+  const isLate = ({ catchUp }: ReplicaLife): boolean =>
+    catchUp !== undefined && catchUp.delayMs > CLOCKS_APART_MS && !isCatchingUp(catchUp, nowMs);
+  const hasNotGained = ({ catchUp, firstMs }: ReplicaLife): boolean =>
+    catchUp !== undefined && catchUp.delayMs >= catchUp.behindMs - BATCHES_MS && nowMs >= firstMs + OVERTAKEN_MS;
+  return replicas.length > 1 && sending.every(isLate) && sending.some(hasNotGained);
 }

@@ -158,11 +158,19 @@ export class OutputView {
     return this.targets.someRow(this.#mixed(key), isOthers);
   }
 
-  /** Returns the newest time at which a series of a target was ended in the name of another replica than its own. */
+  /**
+   * Returns the newest time at which a series of a target was ended in the name of another replica than its own. If its
+   * timestamps are old, the marker's is far ahead of them, and the time of its next sample counts.
+   */
   replacedMs(key: number): number {
     const { table } = this;
     const rows = this.targets.rowsOf(this.#mixed(key), this.isReplaced);
-    return rows.reduce((newestMs, row) => Math.max(newestMs, table.lastMs(row)), -Infinity);
+    const endMs = (row: number): number => {
+      const [markerMs = NaN, valueMs = -Infinity] = table.timestampsOf(row);
+      const nextMs = valueMs + (table.intervalMs(row) || 0);
+      return markerMs > nextMs + CLOCKS_APART_MS ? nextMs : markerMs;
+    };
+    return rows.reduce((newestMs, row) => Math.max(newestMs, endMs(row)), -Infinity);
   }
 
   /** Returns one row for each kind of series in a list. It must not be called while a record is being filtered. */

@@ -8,7 +8,15 @@ import type { SupplyingReplica } from '../output/sources.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { WatermarkHold } from '../output/watermark.ts';
 import { keyText, type ReplicaRecord } from '../replica-record.ts';
-import { type FailedAssumption, failedAssumption, isAhead, PLAIN_MS, wasOnTime } from './guard.ts';
+import {
+  type FailedAssumption,
+  failedAssumption,
+  isAhead,
+  isBehind,
+  PLAIN_MS,
+  stayBehind,
+  wasOnTime,
+} from './guard.ts';
 import { PartitionRecords } from './sent/partition-records.ts';
 import { streamEntryOf } from './sent/read-again.ts';
 import { SampleReader } from './sent/sample-reader.ts';
@@ -23,6 +31,8 @@ const DEGRADED_MS = 900_000;
 
 const STEPPED_BACK = "the log's clock has stepped back, so only the elected replicas are forwarded for two minutes";
 const LEAPT_AHEAD = "a replica's clock has leapt ahead, so only the elected replica is forwarded for five minutes";
+const STAY_BEHIND =
+  "all replicas stay over a minute behind, or Tandem's clock is ahead, so only the elected replica is forwarded";
 
 interface ElectionKind {
   /** Whether another replica was elected before. */
@@ -95,7 +105,7 @@ export class PartitionMerges {
   guard(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     const { nowMs } = this.#options.state.elections;
     const failed = failedAssumption(record, nowMs);
-    if (failed === undefined) return this.#guardSender(record, transaction);
+    if (failed === undefined) return this.#guardSender(record, transaction) ?? this.#guardDelay(record, transaction);
     const merges = this.all.filter(({ state }) => failed === 'clock-set-back' || state.plainUntilMs <= nowMs);
     if (merges.length === 0) return undefined;
     const { logger, partition } = this.#options;
@@ -128,6 +138,21 @@ export class PartitionMerges {
     };
     transaction.afterCommit(() => logger.warn(fields, LEAPT_AHEAD));
     return this.#goPlain([merge], 'sender-clock-ahead', record, transaction);
+  }
+
+  /** Keeps a record's stream plain for as long as its replicas stay behind. Only an `up` surely has their time. */
+  #guardDelay(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
+    const { state, logger } = this.#options;
+    const { headers, timestampMs } = record;
+    const nowMs = Math.max(state.elections.nowMs, timestampMs);
+    const isOld = isBehind(readHeader(headers, 'maxTimestampMs') ?? nowMs, nowMs);
+    const hasUp = isOld && readHeader(headers, 'upSamples') !== undefined;
+    const merge = hasUp ? this.#merges.get(streamEntryOf(record)?.streamId ?? '') : undefined;
+    if (merge === undefined) return undefined;
+    const { stream, replicas, plainUntilMs } = merge.state;
+    if (plainUntilMs > nowMs + PLAIN_MS['senders-behind'] / 2 || !stayBehind(replicas.present, nowMs)) return undefined;
+    transaction.afterCommit(() => logger.warn({ ...stream.name }, STAY_BEHIND));
+    return this.#goPlain([merge], 'senders-behind', record, transaction);
   }
 
   async #goPlain(

@@ -1,4 +1,4 @@
-import { QUEUE_RETRY_MS, QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { isFarAhead, QUEUE_RETRY_MS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 import type { SampleSpan } from '@tandem/records';
 
 /** Some in-order samples of one key, as they are emitted. Times are Unix ms. */
@@ -123,7 +123,8 @@ export class ClusterClock {
 
   /** @param heldMs the oldest sample of the key that waits for a standby */
   note({ span, receivedAtMs, nowMs }: Delivery, heldMs = Infinity): void {
-    const timeMs = Math.min(span.maxTimestampMs, nowMs);
+    // If the log's clock is ahead as well as the sender's, only that of ingest shows the time.
+    const timeMs = Math.min(isFarAhead(span.maxTimestampMs, receivedAtMs) ? receivedAtMs : span.maxTimestampMs, nowMs);
     const ageMs = receivedAtMs - timeMs;
     const beforeMs = this.#newestMs;
     const gapMs = beforeMs === -Infinity ? 0 : Math.max(0, nowMs - this.#nowMs);

@@ -7,6 +7,7 @@ import { type Delivery, UNDECIDED_MS } from './judge.ts';
 import type { Output } from './output.ts';
 import type { History } from './world/history.ts';
 import { shownMs } from './world/jump.ts';
+import { COUNTER_GAIN } from './world/scrapes.ts';
 import { type Cluster, idOf, shiftAt, type World } from './world/world.ts';
 
 /** Returns one run for each cluster. Strays belong to the one that their label names. */
@@ -40,6 +41,7 @@ export function pairRunsOf(world: World, { truths }: History, output: Output): r
         name,
         target,
         isCounter: truth.isCounter,
+        gain: COUNTER_GAIN,
         isUp: name.includes('/up{'),
         intervalMs: truth.interval.longestMs,
         delivered,

@@ -39,6 +39,8 @@ class Trace {
   /** What the source sent first after the last scrape. It sends in order, so no earlier sample will follow. */
   resumesWith: 'value' | 'marker' | undefined;
   endedMs = NaN;
+  /** Whether the source has ended it before its last scrape. */
+  hasPaused = false;
   /** The new replica's newest sample up to the chosen scrape. */
   piece: Piece | undefined;
   position = 0;
@@ -48,7 +50,7 @@ class Trace {
   clear(): void {
     this.old.clear();
     this.fresh.clear();
-    this.isHad = this.isContinued = this.isSent = false;
+    this.isHad = this.isContinued = this.isSent = this.hasPaused = false;
     this.endedMs = NaN;
     this.piece = this.labels = this.resumesWith = undefined;
   }
@@ -179,6 +181,7 @@ export class Comparison {
     trace.labels = piece;
     trace.isSent ||= copy === 'fresh';
     if (copy === 'old' && timeMs > emitted.lastMs) trace.resumesWith ??= isReal ? 'value' : 'marker';
+    trace.hasPaused ||= copy === 'old' && !isReal && timeMs < emitted.lastMs;
     if (timeMs !== piece.timestampMs(at)) {
       trace.isHad ||= copy === 'fresh';
       return;
@@ -230,8 +233,10 @@ export class Comparison {
 
   /** Whether the new replica has ended the series in a scrape with data, or has long been without it. */
   get #isAbsentForGood(): boolean {
-    const { emitted } = this.#move;
-    const { old, isHad, isSent, endedMs } = this.#trace;
+    const { emitted, choice } = this.#move;
+    const { old, isHad, isSent, endedMs, hasPaused } = this.#trace;
+    // A series that has come back on the source will do so on the new replica too, perhaps through a slower queue.
+    if (hasPaused && choice.scrape.samples < emitted.series) return false;
     // What it sent before a pause says nothing about a series that has begun since.
     const hasLeftItOut = this.#settledMs > old.fromMs - (emitted.intervalMs || Infinity);
     if (!isSent) return !this.#hasResumed && hasLeftItOut && old.fromMs < emitted.lastMs - emitted.intervalMs / 2;

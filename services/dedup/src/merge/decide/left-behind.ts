@@ -50,7 +50,9 @@ export function leftBehind(key: number, cohort: Cohort, emitted: Emitted, view: 
     const isAbandoned = source === situation.elected && view.sourceOf(row) !== source;
     // After a pause, the queue with the rest of the scrape can be the last to resume.
     const isCutOff = next.kind === 'data' && next.timeMs === lastMs && heardAtMs > dueMs(next.arrivedMs, intervalMs);
-    const isWhole = heardAtMs >= next.arrivedMs + QUEUES_APART_MS && !isCutOff;
+    // Markers alone may be all that is new in a scrape, if its other series have kept their own timestamps.
+    const wholeMs = next.kind === 'end' ? dueMs(next.arrivedMs, intervalMs) : next.arrivedMs + QUEUES_APART_MS;
+    const isWhole = heardAtMs >= wholeMs && !isCutOff;
     if (!isWhole || !(isEnded || isAbandoned)) continue;
     ends.set(next.timeMs, (ends.get(next.timeMs) ?? new Map<number, Piece>()).set(row, piece));
   }

@@ -125,8 +125,9 @@ function followsUp({ emitted, elected, offers, situation, signs }: Facts): 'orph
 }
 
 /** Returns the first offer that fits, unless the source has data that is no later. Moving would gain nothing then. */
-function firstFitting({ offers, source }: Facts): Offer | undefined {
-  const ownMs = source?.scrape.kind === 'data' ? source.scrape.timeMs : Infinity;
+function firstFitting({ offers, source, copies }: Facts): Offer | undefined {
+  const isNextData = ({ kind, timeMs }: Scrape): boolean => kind === 'data' && timeMs >= (source?.scrape.timeMs ?? NaN);
+  const ownMs = copies.get(source?.replica ?? '')?.find(isNextData)?.timeMs ?? Infinity;
   return offers.find(({ fits, scrape }) => fits && scrape.timeMs < ownMs);
 }
 
@@ -176,8 +177,11 @@ function hasHadItsChance({ emitted, copies, situation, signs }: Facts, other: Pr
     return true;
   // Timestamps of a series' own are often this far apart when nothing is missing.
   const isUsual = !emitted.isSteady && kind === 'data' && timeMs - lastMs <= USUAL_SPREAD * intervalMs;
-  const mayHaveBacklog = isBacklog(other.reachedMs, other.heardAtMs) || mayReorder(situation, choice.replica);
-  if (isUsual && !(isElected && mayHaveBacklog)) return true;
+  const mayHaveBacklog = (): boolean =>
+    isBacklog(other.reachedMs, other.heardAtMs) ||
+    mayReorder(situation, choice.replica) ||
+    signs.scrapedUntilMs() < situation.clockMs - QUEUES_APART_MS - SILENCE_MS;
+  if (isUsual && !(isElected && mayHaveBacklog())) return true;
   const holeMs = lastMs + HOLE_INTERVALS * intervalMs;
   if (other.mayOvertake && timeMs > holeMs && waitedMs < overtakenMs(situation)) return false;
   // A replica sends a series in order, so only its next scrape is still to come once most queues are past the hole.

@@ -1,5 +1,5 @@
 // Finds the scrape with which each replica could continue a cohort. It is pure.
-import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { HOLE_INTERVALS, isFarAhead, QUEUES_APART_MS } from '@tandem/prometheus/series';
 
 import { hasWaited } from '../deadline.ts';
 import { JITTER, shortestStepMs } from '../evidence/pace.ts';
@@ -66,7 +66,23 @@ function isUsable(question: Question, replica: string, scrape: Scrape): boolean 
   const { emitted, situation, signs } = question;
   if (scrape.kind === 'end') return mayEnd(question, replica, scrape);
   const follows = emitted.isRunning ? mayContinue(question, replica, scrape) : mayStart(question, replica, scrape);
-  return follows && (replica === situation.elected || !signs.isContested(replica, scrape));
+  if (!follows) return false;
+  return replica === situation.elected ? !mayBlockItsReplica(question, scrape) : !signs.isContested(replica, scrape);
+}
+
+/**
+ * Checks whether the elected replica has sent a scrape as a standby that lies far beyond the output. A clock that was
+ * ahead may have stamped it, until a later scrape has come since the election.
+ */
+function mayBlockItsReplica({ emitted, copies, situation }: Question, { timeMs, arrivedMs }: Scrape): boolean {
+  const { elected, electedAtMs } = situation;
+  if (
+    arrivedMs >= electedAtMs ||
+    !emitted.isRunning ||
+    !isFarAhead(timeMs, emitted.lastMs + HOLE_INTERVALS * emitted.intervalMs)
+  )
+    return false;
+  return copies.get(elected)?.some((later) => later.timeMs > timeMs && later.arrivedMs >= electedAtMs) !== true;
 }
 
 function mayEnd(question: Question, replica: string, end: Scrape): boolean {

@@ -22,7 +22,7 @@ export class Values {
   fellFrom = NaN;
   fellFromMs = NaN;
   fellAtMs = NaN;
-  /** Its first value after the limit, if that shows a reset. */
+  /** Its first value after the limit that shows a reset. */
   resetTo = NaN;
   /** Its newest value that was surely read before the other replica's last one, and the time of that. */
   earlier = NaN;
@@ -45,7 +45,7 @@ export class Values {
       this.#gain += value - this.#newest;
       this.#gainMs += timeMs - this.#newestMs;
     }
-    if (timeMs > limitMs && this.#newestMs <= limitMs && value < this.last) this.resetTo = value;
+    if (timeMs > limitMs && value < this.#newest && Number.isNaN(this.resetTo)) this.resetTo = value;
     this.#newest = value;
     this.#newestMs = timeMs;
     if (timeMs > limitMs) return;
@@ -103,7 +103,7 @@ export function isBehind(old: Values, fresh: Values, skewMs: number): boolean {
     const mayBeEarlier = fresh.untilMs - old.fellAtMs <= skewMs;
     return mayBeEarlier && !hasSeenIt && fresh.last > Math.max(old.last + explained, old.fellFrom / 2);
   }
-  // A replica that has missed the time before a reset cannot show it, but the source's next scrape does.
+  // A replica that has missed the time before a reset cannot show it, but the source's later scrapes do.
   if (fresh.fromMs > old.untilMs && fresh.least <= old.resetTo) return false;
   // The source has shown the new replica's reset if it fell at about that time, or is nearer to the values after it.
   const fromAfter = old.last - fresh.last + pace * (fresh.untilMs - old.untilMs);

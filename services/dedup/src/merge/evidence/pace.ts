@@ -28,7 +28,9 @@ export function withShownPace(emitted: Emitted, copies: Copies, scrapeMs: number
     return { ...emitted, isSteady: false, intervalMs: scrapeMs };
   // A restart or a reload gives a target another phase, which is one odd distance on each replica.
   const isSteady = emitted.isSteady && offBeat <= Math.min(copies.size, steps.length / 3);
-  if (emitted.intervalMs > 0) return { ...emitted, isSteady };
+  // The output of a series that has only had holes shows too long an interval. Its `up` and its replicas know better.
+  const isOverstated = emitted.intervalMs > HOLE_INTERVALS * scrapeMs && Math.abs(medianOf(steps) - scrapeMs) < BEAT_MS;
+  if (emitted.intervalMs > 0) return { ...emitted, isSteady, intervalMs: isOverstated ? scrapeMs : emitted.intervalMs };
   // Prometheus stamps an end with the time of the scrape that would have come next.
   if (steps.length === 0)
     return { ...emitted, intervalMs: Math.min(medianOf(distancesTo('end', copies)), scrapeMs || Infinity) };

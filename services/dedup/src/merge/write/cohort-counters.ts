@@ -39,9 +39,13 @@ export class CohortCounters {
   /** Returns those of the chosen samples that cannot cause a false step later on, when the elected replica continues. */
   async safeToJoin(picks: readonly Picked[], supply: Supply): Promise<readonly Picked[]> {
     if (picks.length === 0) return picks;
-    if (supply.replica === this.#moment.elected.replica)
-      return supply.compared === 'same' ? picks : this.#withoutUnowed(picks);
-    return (await this.#overshoots(picks)) ? [] : this.#withoutNewCounters(picks, supply.replica);
+    const { view, elected } = this.#moment;
+    if (supply.replica !== elected.replica)
+      return (await this.#overshoots(picks)) ? [] : this.#withoutNewCounters(picks, supply.replica);
+    if (supply.compared !== 'same') return this.#withoutUnowed(picks);
+    // A comparison goes by timestamps, which a wrong clock can have set.
+    const unowed = picks.filter(({ sent }) => !isOwed(view.situation, sent));
+    return this.#withoutLower(picks, unowed);
   }
 
   /** Returns those that follow the output without a false step. */
@@ -49,14 +53,16 @@ export class CohortCounters {
     return this.#withoutFalseSteps(await this.#withoutDips(picks, supply, intervalMs), supply);
   }
 
-  /**
-   * Returns those of the elected replica's samples that may be released. A lower value is left out, unless that replica
-   * has itself seen the counter being reset.
-   */
+  /** Returns those of the elected replica's samples that may be released. */
   async withoutFalls(due: readonly Picked[]): Promise<readonly Picked[]> {
+    const picks = await this.#withoutFalseSteps(due, this.#moment.elected);
+    return this.#withoutLower(picks, picks);
+  }
+
+  /** Leaves out the doubted samples that are below the output, unless the elected replica has seen their counter reset. */
+  async #withoutLower(picks: readonly Picked[], doubted: readonly Picked[]): Promise<readonly Picked[]> {
     const { view, elected } = this.#moment;
-    const picks = await this.#withoutFalseSteps(due, elected);
-    const lower = picks.filter(({ piece, at }) => mayFall(view, piece, at));
+    const lower = doubted.filter(({ piece, at }) => mayFall(view, piece, at));
     if (lower.length === 0) return picks;
     const own = this.#readingsOf(elected.replica, lower);
     const unexplained = lower.filter((picked) => !own.showsReset(picked));

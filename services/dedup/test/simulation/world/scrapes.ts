@@ -29,6 +29,8 @@ export interface Scrapes {
   readonly intervals: ReadonlyMap<Series, Interval>;
 }
 
+/** No counter gains more per millisecond. */
+export const COUNTER_GAIN = 1;
 /** The counters of a target that differs by replica are this far apart. */
 const OWN_COUNT = 100_000_000;
 
