@@ -37,14 +37,11 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
     violations: ['false-step in c/requests_total{j1}: it falls from b@262.979=9801262980 to a@296.158=9701296146'],
   },
   {
-    test: 'differential',
-    seed: 2_000_007_215,
+    test: 'simulation',
+    seed: 110_084_214,
     subject: 'dedup',
-    what: 'Tandem restarts twice soon after a cluster has stopped. The page for its silence comes 30 s after it is due.',
-    violations: [
-      'OwnPast east is held at 387 s, and no page says that it is silent',
-      'Own east is held at 387 s, and no page says that it is silent',
-    ],
+    what: 'An election ends a bucket that the replicas spell differently. The late replica is elected again, and loses a sample.',
+    violations: ['missing in c/latency_bucket{j0,1}: a@105.438=829098 did not come out'],
   },
 ];
 

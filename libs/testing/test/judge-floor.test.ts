@@ -1,4 +1,4 @@
-// Each pair of rows stands on the two sides of one reason for which a store may lack or repeat a tracker's sample.
+// Each pair of rows stands on the two sides of one reason for which a store may differ from a tracker's.
 import { expect, test } from '@jest/globals';
 
 import { judgeFloor } from '../src/floor/judge-floor.ts';
@@ -33,6 +33,9 @@ function sent(...samples: readonly Sent[]): readonly Sent[] {
 }
 
 const OF_SUCCESSOR = seriesOf('new', sent(['B', 45, 1, 48]), sent(['B', 15, 1, 46], ['B', 30, 1, 47]));
+
+const ENDED = seriesOf('old', sent(['A', 0, 1], ['A', 15, 1], ['b', 22, 'stale'], ['A', 30, 1]));
+const RESET_OFTEN = seriesOf('work_total', sent(['A', 0, 1000], ['b', 15, 16_000], ['b', 30, 16_100]));
 
 test.each<[string, readonly SeriesRun[], readonly string[]]>([
   [
@@ -75,6 +78,18 @@ test.each<[string, readonly SeriesRun[], readonly string[]]>([
     [seriesOf('load', sent(['A', 600, 1], ['A', 600, 1, 605]))],
     ['doubled'],
   ],
+  [
+    'a series is ended while another replica is elected, and its own is then elected again',
+    [ENDED, seriesOf('new', sent(['B', 20, 1]))],
+    [],
+  ],
+  [
+    'a series is ended while its replica stays elected',
+    [ENDED, seriesOf('new', [], sent(['b', 20, 1]))],
+    ['foreign-marker'],
+  ],
+  ['a counter gains at its true pace, which its samples do not show', [{ ...RESET_OFTEN, gain: 1 }], []],
+  ['a counter gains far more than at its true pace', [{ ...RESET_OFTEN, gain: 0.1 }], ['false-step']],
 ])('the judge of the floor, if %s', (_, series, rules) => {
   expect(judgeFloor({ series, untilMs: Infinity }).map(({ rule }) => rule)).toEqual(rules);
 });

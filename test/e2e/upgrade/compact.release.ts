@@ -45,7 +45,7 @@ for (const commit of OLD_COMMITS.filter((old) => !has(old, 'compact'))) {
 
       const ingest = await launch('ingest', compact);
       await until(() => ingest.process.output.text.includes('is too old to read it'), { what: 'the finding' });
-      expect(ingest.process.output.text).not.toContain('new records have another encoding');
+      expect(ingest.process.output.text).not.toContain('new records are written in this encoding');
 
       await launch('forward', compact);
       await old.stop();

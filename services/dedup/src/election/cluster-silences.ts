@@ -133,8 +133,10 @@ export class ClusterSilences {
     const silentMs = Math.floor(elapsedMs - known.fromMs);
     const { storedMs } = known;
     const dueMs = storedMs === undefined ? patienceMs(state, announceMs) : storedMs * (1 + GROWTH);
-    if (silentMs <= dueMs) return false;
     const fromMs = known.isInherited ? this.#inheritedFromMs(known, dueMs) : known.fromMs;
+    // A new owner must itself have missed two requests, and an announcement. Both can be in the same time.
+    const ownMs = known.isInherited ? Math.max(announceMs, dueMs - announceMs) : dueMs;
+    if (silentMs <= ownMs || Math.floor(elapsedMs - fromMs) <= dueMs) return false;
     this.#byId.set(clusterId, { ...known, fromMs, storedMs: Math.floor(elapsedMs - fromMs), isInherited: false });
     return true;
   }

@@ -25,15 +25,21 @@ export function isWaitedFor(standby: Progress, pace: Pace, situation: Situation)
 }
 
 /** Returns how long a stale marker may wait. Only a standby's next scrape shows whether the target is down for both. */
-function markerWaitMs(pace: Pace, situation: Situation): number {
+function markerWaitMs(arrivedMs: number, pace: Pace, situation: Situation): number {
   const { replicas, elected, waitMs, nowMs } = situation;
   const turnMs = (pace.intervalMs || 0) + BATCHES_MS;
+  // One that comes back only when the marker is due was not current in time.
+  const isBackTooLate = ({ pause }: Progress): boolean =>
+    pause !== undefined && pause.fromMs < arrivedMs - turnMs && pause.untilMs > arrivedMs + waitMs;
   const isAwaited = (other: Progress): boolean =>
-    other.replica !== elected && nowMs - other.heardAtMs <= turnMs && isWaitedFor(other, pace, situation);
+    other.replica !== elected &&
+    nowMs - other.heardAtMs <= turnMs &&
+    !isBackTooLate(other) &&
+    isWaitedFor(other, pace, situation);
   return replicas.some(isAwaited) ? Math.max(waitMs, turnMs) : waitMs;
 }
 
 /** Checks whether samples that arrived at a log time have waited as long as they may. */
 export function hasWaited(arrivedMs: number, isMarker: boolean, pace: Pace, situation: Situation): boolean {
-  return situation.nowMs - arrivedMs >= (isMarker ? markerWaitMs(pace, situation) : situation.waitMs);
+  return situation.nowMs - arrivedMs >= (isMarker ? markerWaitMs(arrivedMs, pace, situation) : situation.waitMs);
 }

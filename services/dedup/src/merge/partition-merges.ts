@@ -67,7 +67,7 @@ export class PartitionMerges {
       const { tenant, cluster } = state.stream.name;
       const mayHaveGaps = `cluster "${cluster}" of tenant "${tenant}" may have gaps`;
       if (nowMs < state.plainUntilMs)
-        return `${mayHaveGaps}, because the log's clock has stepped back or a replica's has leapt ahead`;
+        return `${mayHaveGaps}, because the log's clock has stepped back or a replica's has leapt ahead, or all replicas stay over a minute behind`;
       return open.unmergedAtMs > nowMs - DEGRADED_MS
         ? `${mayHaveGaps}, because its merge was over its memory budget`
         : [];

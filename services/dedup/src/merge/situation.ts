@@ -19,6 +19,8 @@ export interface MergeSettings {
 export interface Progress extends Pick<ReplicaLife, 'replica' | 'reachedMs' | 'heardAtMs' | 'silentMs'> {
   /** Whether it may be sending what it has kept during a pause, in requests that overtake each other. */
   readonly mayOvertake: boolean;
+  /** The log times between which it sent nothing, if its last request has ended an unusual pause. */
+  readonly pause?: { readonly fromMs: number; readonly untilMs: number } | undefined;
 }
 
 /** The state of a stream at a log time. */
@@ -67,7 +69,9 @@ export function situationOf(state: Followed, elected: string, settings: MergeSet
   const replicas = known.present
     .filter(({ replica }) => fills || replica === elected)
     .map(({ replica, reachedMs, heardAtMs, silentMs, catchUp }): Progress => {
-      return { replica, reachedMs, heardAtMs, silentMs, mayOvertake: !isPlain && mayOvertake(catchUp, nowMs) };
+      const pause =
+        catchUp?.resumedMs === heardAtMs ? { fromMs: heardAtMs - catchUp.pauseMs, untilMs: heardAtMs } : undefined;
+      return { replica, reachedMs, heardAtMs, silentMs, pause, mayOvertake: !isPlain && mayOvertake(catchUp, nowMs) };
     });
   const isElectedCatchingUp = isCatchingUp(known.get(elected)?.catchUp, nowMs);
   const awaitsBacklogs = isWindowChosen || isElectedCatchingUp;
@@ -112,15 +116,6 @@ export function isOwed({ elected, electedAtMs }: Situation, { replica, arrivedMs
 
 export function progressOf({ replicas }: Situation, name: string): Progress | undefined {
   return replicas.find(({ replica }) => replica === name);
-}
-
-/**
- * Returns how much younger than another replica's some samples were when they arrived. While Tandem's own clock is
- * ahead, nothing else shows that their sender's is too.
- */
-export function leadOverMs(situation: Situation, other: string, delayMs: number): number {
-  const { heardAtMs = NaN, reachedMs = NaN } = progressOf(situation, other) ?? {};
-  return Math.max(0, heardAtMs - reachedMs - delayMs) || 0;
 }
 
 export function mayReorder(situation: Situation, replica: string): boolean {

@@ -62,7 +62,7 @@ export function recordOf({ at, replica, points, isGuest, isLabel, counters, off 
   const body = encode('v1', series);
   const scanned = scan('v1', body, { clusterLabel: 'cluster', replicaLabel: '__replica__' });
   if (!scanned.ok) throw new Error(scanned.problem.message);
-  const { downTargets, minTimestampMs = 0, maxTimestampMs = 0 } = scanned.summary;
+  const { downTargets, upSamples, minTimestampMs = 0, maxTimestampMs = 0 } = scanned.summary;
   const timestampMs = Math.round(T0 + (at + off) * 1000);
   const headers = encodeSamplesHeaders({
     tenant: 't',
@@ -72,6 +72,7 @@ export function recordOf({ at, replica, points, isGuest, isLabel, counters, off 
     span: { minTimestampMs, maxTimestampMs },
     receivedAtMs: timestampMs,
     downTargets,
+    upSamples,
     ...(isLabel && { isLabel }),
     ...(counters !== undefined && { counters }),
   });

@@ -141,3 +141,24 @@ describe('samples that wait at a hole', () => {
     await service.stop();
   });
 });
+
+describe('a pair whose samples arrive five minutes late', () => {
+  const ups = (replica: string, phase: number, delay: (time: number) => number): readonly Request[] =>
+    Array.from({ length: 60 }, (_, round): Request => {
+      const time = phase + 10 * round;
+      return { at: time + delay(time), replica, points: [['up', time, 1]] };
+    });
+  const lateFrom100 = (time: number): number => (time < 100 ? 0 : 300);
+  const heldUntil400 = (time: number): number => (time < 100 ? 0 : Math.max(0, 400 + time / 1000 - time));
+
+  test.each([
+    ["goes plain if it stays so, as when Tandem's clock is ahead", lateFrom100, lateFrom100, true],
+    ['is merged if that is a backlog', heldUntil400, heldUntil400, false],
+    ['is merged if one replica is on time', () => 0, lateFrom100, false],
+  ])('%s', async (_, ofA, ofB, isPlain) => {
+    const { service, text } = await started([...ups('a', 1, ofA), ...ups('b', 5, ofB)].filter(({ at }) => at < 590));
+    expect((await text()).includes('tandem_dedup_plain_streams_total{reason="senders-behind"} 1')).toBe(isPlain);
+    expect(service.status().degraded.join().includes('stay over a minute behind')).toBe(isPlain);
+    await service.stop();
+  });
+});

@@ -24,11 +24,11 @@ export function pairRunsOf(world: World, { truths }: History, output: Output): r
     const wasElectedThen = (sample: Delivery): boolean =>
       isElected({ ...sample, arrivedMs: sample.arrivedMs - 1 }) ||
       elections.some(({ replica, trueMs }) => replica === sample.replica && trueMs - T0 === sample.arrivedMs);
-    const cameOutInOwnEpoch = ({ replica, timestampMs }: Delivery): boolean =>
+    const cameOutInOwnEpoch = ({ replica, timestampMs, arrivedMs }: Delivery): boolean =>
       stored.some(
         (own) =>
           own.timestampMs === timestampMs &&
-          elections.some((election) => election.epoch === own.epoch && election.replica === replica),
+          elections.some((one) => one.epoch === own.epoch && one.replica === replica && one.trueMs - T0 <= arrivedMs),
       );
     const isLast = (sample: Delivery): boolean => wasElectedThen(sample) && cameOutInOwnEpoch(sample);
     const delivered = truth.deliveries.map((sample): Delivered => {

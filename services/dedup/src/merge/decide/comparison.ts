@@ -6,7 +6,7 @@ import { forEachSeries } from '../sent/by-series.ts';
 import type { CounterFlags, Listed } from '../sent/listed.ts';
 import type { Part } from '../sent/part.ts';
 import type { Piece } from '../sent/piece.ts';
-import { isBacklog, isOfScrape, leadOverMs, mayReorder } from '../situation.ts';
+import { isBacklog, isOfScrape, mayReorder } from '../situation.ts';
 import type { Choice } from './next-scrape.ts';
 import { isBehind, isFarBelow, Values } from './values.ts';
 
@@ -160,10 +160,9 @@ export class Comparison {
     // One value in each copy shows no pace, so nothing tells that both are of the same counter.
     if (count.compared === 0 && declared.moved > declared.behind) return 'differs';
     // A scrape that is later than the clocks can be apart was not taken earlier, whatever its values say.
-    const { arrivedMs, timeMs } = choice.scrape;
-    const leadMs = leadOverMs(view.situation, emitted.source, arrivedMs - timeMs);
+    const { timeMs } = choice.scrape;
     // A clock that is ahead and a request that is late can hide each other, so a declared counter gets the full distance.
-    const apartMs = (declared.moved > 0 ? CLOCKS_APART_MS : Math.min(CLOCKS_APART_MS, this.#skewMs)) + leadMs;
+    const apartMs = declared.moved > 0 ? CLOCKS_APART_MS : Math.min(CLOCKS_APART_MS, this.#skewMs);
     const isNear = choice.scrape.kind !== 'end' && timeMs - emitted.lastMs <= apartMs;
     // A gauge can rise twice by chance, so guessed counters count only where no declared one has changed.
     const { moved, behind } = declared.moved > 0 ? declared : guessed;

@@ -193,6 +193,8 @@ export class CohortCounters {
     const stepping = doubted.filter((picked) => {
       const { row, timestampMs } = picked;
       const reading = { row, timestampMs, value: valueOf(picked) };
+      // Nothing is gained by holding back a fall that has to come.
+      if (isOwed(view.situation, picked.sent) && own.staysBelow(reading)) return false;
       return (mayResume(row) && own.fallsFalsely(reading)) || (mayLeap(row) && own.leaps(reading));
     });
     return this.#withoutCounters(picks, stepping);

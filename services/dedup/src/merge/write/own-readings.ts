@@ -46,6 +46,12 @@ export class OwnReadings {
     return pace > 0 && value - this.#table.value(row) > pace * spanMs;
   }
 
+  /** Checks whether a reading is so far below the output that the replica counts for itself, and will not catch up. */
+  staysBelow({ row, value }: Reading): boolean {
+    const pace = this.#paceOf(row);
+    return pace > 0 && this.#table.value(row) - value > 2 * pace * CLOCKS_APART_MS;
+  }
+
   /** Checks whether the replica has seen a series fall after the output's last sample, and by the time of a reading. */
   showsReset({ row, timestampMs }: Omit<Reading, 'value'>): boolean {
     const lastMs = this.#table.lastMs(row);

@@ -9,7 +9,7 @@ import { type Moment, originOf } from '../moment.ts';
 import type { OutputView } from '../output-view.ts';
 import type { CounterFlags, Listed } from '../sent/listed.ts';
 import { type Piece, placesIn } from '../sent/piece.ts';
-import { electedHeldFromMs, leadOverMs, progressOf } from '../situation.ts';
+import { electedHeldFromMs, progressOf } from '../situation.ts';
 import { reportLost } from './emission.ts';
 
 const UNMERGED =
@@ -25,13 +25,12 @@ interface TargetFacts {
 /** Checks whether a sample would make its series fall at a change of replica, because it may have been read earlier. */
 export function mayFall(view: OutputView, piece: Piece, at: number): boolean {
   const row = piece.row(at);
-  const { replica, arrivedMs, newestMs } = piece.sent;
+  const { replica } = piece.sent;
   const source = view.sourceOf(row) ?? replica;
   if (source === replica || !view.isRunning(row) || !(piece.value(at) < view.table.value(row))) return false;
   // A timestamp that is far ahead does not tell when its value was read.
   if (piece.timeMs(at) !== piece.timestampMs(at)) return true;
-  const leadMs = leadOverMs(view.situation, source, arrivedMs - newestMs);
-  return piece.timestampMs(at) - view.table.lastMs(row) <= CLOCKS_APART_MS + leadMs;
+  return piece.timestampMs(at) - view.table.lastMs(row) <= CLOCKS_APART_MS;
 }
 
 /**
@@ -115,8 +114,9 @@ export async function emitAllWaiting(
     await emitRecords(moment, records, isWaitingIn, Infinity);
     return;
   }
-  // Its requests may have overtaken each other.
-  for (const sent of records.toSorted((a, b) => a.newestMs - b.newestMs))
+  // Its requests may have overtaken each other. None was scraped after it came, whatever a wrong clock says.
+  const scrapedMs = ({ newestMs, arrivedMs }: Listed): number => Math.min(newestMs, arrivedMs);
+  for (const sent of records.toSorted((a, b) => scrapedMs(a) - scrapedMs(b)))
     await emitRecords(moment, [sent], isWaitingIn, Infinity);
 }
 

@@ -78,12 +78,22 @@ export function inputOf(world: World, requests: readonly Request[]): readonly In
     }
   }
   // Dedup appends empty requests to an idle partition by the wall clock, which hardly moves in a simulation.
-  for (let atMs = world.durationMs; atMs > 0; atMs -= TICK_EVERY_MS) {
+  for (const atMs of ticksOf(world)) {
     const record = { ...clockRecord(shownMs(world.jump, 'ingest', atMs) / 1000), ...timesAt(atMs) };
     for (let partition = 0; partition < world.partitions; partition++)
       input.push({ topic: TOPICS.samples, partition, record });
   }
   return input.sort((x, y) => x.record.trueMs - y.record.trueMs);
+}
+
+/** Around a step of the clock, ticks come at their real rate. A longer pause would hide the step from dedup. */
+function ticksOf({ durationMs, jump }: World): readonly number[] {
+  const usualMs = Array.from(
+    { length: Math.ceil(durationMs / TICK_EVERY_MS) },
+    (_, n) => durationMs - n * TICK_EVERY_MS,
+  );
+  const stepsMs = jump === undefined ? [] : [jump.fromMs, jump.untilMs].filter((atMs) => atMs < durationMs - 1000);
+  return [...usualMs, ...stepsMs.flatMap((atMs) => [atMs - 500, atMs + 500])];
 }
 
 interface Part {

@@ -113,7 +113,7 @@ export class EncodingSwitch implements Component {
   }
 
   #set(encoding: Encoding, obstacles: readonly Obstacle[]): void {
-    if (encoding !== this.#current) this.#logger.info({ encoding }, 'new records have another encoding');
+    if (encoding !== this.#current) this.#logger.info({ encoding }, 'new records are written in this encoding');
     this.#current = encoding;
     this.#metrics.writesCompact.set(Number(encoding === 'compact'));
     this.#metrics.heldBack.reset();

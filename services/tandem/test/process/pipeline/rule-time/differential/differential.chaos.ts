@@ -32,7 +32,7 @@ const HARD_ROLLOUT_SEEDS = [0, 4, 11, 12, 25, 47].map((seed) => FIRST_ROLLOUT_SE
  * In these a move is taken back or follows a restart while clusters lag or are silent, recording rules read the alerts
  * of later ones, or alerts do so at the edge of the lookback.
  */
-const HARD_MOVE_SEEDS = [7006, 7024, 7080, 7106, 7131, 7223, 7251].map((seed) => FIRST_SET_SEED + seed);
+const HARD_MOVE_SEEDS = [7006, 7024, 7080, 7106, 7131, 7215, 7223, 7251].map((seed) => FIRST_SET_SEED + seed);
 /**
  * In these a primary moves while recording rules wait, a rule is edited as it moves or reads itself, the sources of a
  * single agent stand at different ticks, a lagging sender is alone in its partition at a restart, or a group of alerts
