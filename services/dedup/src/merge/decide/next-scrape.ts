@@ -200,7 +200,7 @@ function hasHadItsChance({ emitted, copies, situation, signs }: Facts, other: Pr
   const nextTurnMs = Math.max(untilMs, kind === 'data' ? 0 : timeMs + intervalMs);
   const hasGoneOn = other.reachedMs >= nextTurnMs + delayMs + QUEUES_APART_MS;
   // No wait for the elected replica runs out. What it sends later for that time would be lost behind a standby's scrape.
-  if (isElected) return hasGoneOn && !other.mayOvertake && signs.scrapedUntilMs() >= nextTurnMs;
+  if (isElected) return hasGoneOn && !other.mayOvertake && signs.scrapedUntilMs() >= nextTurnMs + delayMs;
   const isFinal = kind === 'end' && copies.get(choice.replica)?.at(-1)?.kind === 'end';
   const lacksMore = isFinal ? hasGoneOn || other.silentMs >= SILENCE_MS : hasGoneOn && newest?.kind !== 'data';
   if (lacksMore && waitedMs >= QUEUES_APART_MS) return true;

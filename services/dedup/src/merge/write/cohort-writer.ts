@@ -16,12 +16,11 @@ import {
   isOwed,
   mayReorder,
   electedHeldFromMs,
-  isBacklog,
   isOfScrape,
   isOvertaking,
   progressOf,
 } from '../situation.ts';
-import { BATCHES_MS, BEAT_MS } from '../waits.ts';
+import { BATCHES_MS, BEAT_MS, SILENCE_MS } from '../waits.ts';
 import { CohortCounters, type Supply } from './cohort-counters.ts';
 import type { Cause, Emission } from './emission.ts';
 import { firstOfEach, heldOf, type Picked } from './picked.ts';
@@ -197,8 +196,10 @@ export class CohortWriter {
     const { table, situation } = view;
     if (sent.replica === situation.elected || view.sourceOf(row) !== situation.elected) return false;
     const own = progressOf(situation, situation.elected);
-    if (own === undefined || own.silentMs > BATCHES_MS || !view.isLive(row)) return false;
-    const lags = isBacklog(own.reachedMs, own.heardAtMs) && own.reachedMs < timestampMs + QUEUES_APART_MS;
+    if (own === undefined || !view.isLive(row)) return false;
+    const isLate = own.heardAtMs - own.reachedMs > BATCHES_MS;
+    if (own.silentMs > (isLate ? SILENCE_MS : BATCHES_MS)) return false;
+    const lags = isLate && own.reachedMs < timestampMs + QUEUES_APART_MS;
     const isHole = timestampMs - table.lastMs(row) > HOLE_INTERVALS * table.intervalMs(row);
     return isHole && (lags || own.mayOvertake);
   }
