@@ -9,7 +9,7 @@ export default {
     '^.+\\.ts$': [
       '@swc/jest',
       {
-        jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
+        jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
         module: { type: 'es6' },
         sourceMaps: true,
       },
@@ -19,7 +19,7 @@ export default {
   // This only ends a test that hangs; no test asserts by it how fast something is.
   testTimeout: 300_000,
   modulePathIgnorePatterns: ['<rootDir>/(?!.*node_modules/)(?:.*/)?dist/'],
-  // Node 20 never frees the ES modules of a finished file, so a worker is replaced before its heap slows it down.
+  // Jest keeps the ES modules of a finished file, so a worker is replaced before its heap slows it down.
   workerIdleMemoryLimit: '600MB',
   testSequencer: '<rootDir>/tools/test/jest-sequencer.js',
   roots: ['<rootDir>/libs', '<rootDir>/services', '<rootDir>/test', '<rootDir>/bench'],

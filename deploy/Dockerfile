@@ -1,7 +1,7 @@
 # From the root of the repository:
 #   docker build -f deploy/Dockerfile --build-arg TANDEM_COMMIT=$(git rev-parse HEAD) -t tandem .
 
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /src
 COPY . .
 ARG TANDEM_COMMIT
@@ -11,7 +11,9 @@ RUN npm run package \
 FROM debian:bookworm-slim
 LABEL org.opencontainers.image.title="Tandem" org.opencontainers.image.licenses="Apache-2.0"
 # The C library's allocator keeps most of what a rule gives up, which leaves no room for the next peak. jemalloc returns it.
-RUN apt-get update && apt-get install --yes --no-install-recommends libjemalloc2 && rm -rf /var/lib/apt/lists/*
+# Node needs libatomic.
+RUN apt-get update && apt-get install --yes --no-install-recommends libatomic1 libjemalloc2 \
+ && rm -rf /var/lib/apt/lists/*
 ENV LD_PRELOAD=libjemalloc.so.2 MALLOC_CONF=background_thread:true
 RUN groupadd --gid 65532 tandem \
  && useradd --uid 65532 --gid 65532 --key UID_MAX=65532 --no-log-init --home-dir /var/lib/tandem \

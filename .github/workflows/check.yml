@@ -11,16 +11,11 @@ permissions:
 
 jobs:
   check:
-    name: Node.js ${{ matrix.node }}
     runs-on: ubuntu-24.04
     timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24]
     # The tests install Debian's Prometheus, Redis and browser as root, and mount a small disk to fill it.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       # Podman's store cannot lie on the job's own overlay.
       options: --init --privileged --volume /tmp --volume /cache
       env:

@@ -22,7 +22,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - uses: azure/setup-helm@v4
       - name: Compare the tag with the versions of the package and the chart
         run: |

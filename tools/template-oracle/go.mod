@@ -1,6 +1,6 @@
 module template-oracle
 
-go 1.26.0
+go 1.27.0
 
 require github.com/prometheus/alertmanager v0.35.0
 

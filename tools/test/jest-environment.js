@@ -1,19 +1,8 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { appendFileSync } from 'node:fs';
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 import { cpuTimeMs } from './cpu-time.js';
 import { keepCompiledCode } from './keep-compiled-code.js';
-
-/**
- * Jest keeps the running test in an `AsyncLocalStorage`, which makes every promise several times slower before Node 24.
- * Without it, an uncaught error or an unhandled rejection fails the file instead of one of its tests.
- */
-const { run } = AsyncLocalStorage.prototype;
-AsyncLocalStorage.prototype.run = function (store, callback, ...args) {
-  const isOfJest = (store?.test ?? store?.hook)?.asyncError !== undefined;
-  return isOfJest ? callback(...args) : run.call(this, store, callback, ...args);
-};
 
 keepCompiledCode();
 

@@ -1,8 +1,7 @@
 // Tests get this module for `fast-check`, so that every property has the seed of the run, as `testSeed` of
 // @tandem/testing gives it to other tests. A setup file would load the library for the other tests too.
-import fc from '../../node_modules/fast-check/lib/fast-check.js';
+import { configureGlobal } from '../../node_modules/fast-check/lib/fast-check.js';
 
-fc.configureGlobal({ seed: Number(process.env.TANDEM_SEED ?? 1) });
+configureGlobal({ seed: Number(process.env.TANDEM_SEED ?? 1) });
 
 export * from '../../node_modules/fast-check/lib/fast-check.js';
-export default fc;

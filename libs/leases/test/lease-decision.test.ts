@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { checkLeaseRequest, decideLease, type LeaseOperation, parseLease } from '../src/lease-decision.ts';
 import type { Lease } from '../src/lease.ts';
@@ -31,8 +31,8 @@ function expectNoStepBack(before: Lease | undefined, after: Lease | undefined): 
 }
 
 describe('decideLease', () => {
-  test('epochs never decrease or change replica, and receivedAtMs never decreases within one', () => {
-    fc.assert(
+  test('epochs never decrease or change replica, and receivedAtMs never decreases within one', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         let stored: Lease | undefined;
         let nowMs = 1000;
@@ -49,8 +49,8 @@ describe('decideLease', () => {
     );
   });
 
-  test('only the owner of an unexpired lease can renew or hand over', () => {
-    fc.assert(
+  test('only the owner of an unexpired lease can renew or hand over', async () => {
+    await fc.assert(
       fc.property(step, claim, fc.nat(20), ({ operation, claim, ttlMs }, held, nowMs) => {
         const stored = { ...held, expiresAtMs: 10 };
         const outcome = decideLease({ operation, claim, ttlMs, stored, nowMs });

@@ -14,10 +14,10 @@ const loads = (members: readonly string[], owners: Map<string, string>): number[
   members.map((id) => [...owners.values()].filter((owner) => owner === id).length);
 
 describe('assignPartitions', () => {
-  test('assigns exactly the subscribed partitions, each to a subscriber', () => {
+  test('assigns exactly the subscribed partitions, each to a subscriber', async () => {
     const member = fc.record({ id: fc.constantFrom('a', 'b', 'c', 'd'), topics: topicsOf });
     const members = fc.uniqueArray(member, { selector: (one) => one.id });
-    fc.assert(
+    await fc.assert(
       fc.property(members, counts, (group, count) => {
         const owners = assignPartitions(group, partitionsOf(count), new Map());
         for (const one of partitionsOf(count)) {
@@ -31,8 +31,8 @@ describe('assignPartitions', () => {
     );
   });
 
-  test('shares each topic, because one may carry all the work', () => {
-    fc.assert(
+  test('shares each topic, because one may carry all the work', async () => {
+    await fc.assert(
       fc.property(ids, ids, counts, (before, after, count) => {
         const first = assignPartitions(alike(before), partitionsOf(count), new Map());
         const owners = [...assignPartitions(alike(after), partitionsOf(count), first)];
@@ -44,8 +44,8 @@ describe('assignPartitions', () => {
     );
   });
 
-  test('moves only the partitions that a join or leave requires', () => {
-    fc.assert(
+  test('moves only the partitions that a join or leave requires', async () => {
+    await fc.assert(
       fc.property(ids, counts, (members, count) => {
         const partitions = partitionsOf(count);
         const first = assignPartitions(alike(members), partitions, new Map());
@@ -60,8 +60,8 @@ describe('assignPartitions', () => {
     );
   });
 
-  test('does not move the first partition of a topic when members join', () => {
-    fc.assert(
+  test('does not move the first partition of a topic when members join', async () => {
+    await fc.assert(
       fc.property(ids, fc.integer({ min: 1, max: 8 }), (joining, count) => {
         const partitions = partitionsOf({ x: count });
         const first = assignPartitions(alike(['m']), partitions, new Map());
@@ -70,8 +70,8 @@ describe('assignPartitions', () => {
     );
   });
 
-  test('does not depend on the order of the members', () => {
-    fc.assert(
+  test('does not depend on the order of the members', async () => {
+    await fc.assert(
       fc.property(ids, counts, (members, count) => {
         const backwards = alike([...members].reverse());
         const forwards = assignPartitions(alike(members), partitionsOf(count), new Map());

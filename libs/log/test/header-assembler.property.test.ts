@@ -17,8 +17,8 @@ function take(assembler: HeaderAssembler, text: string): void {
 }
 
 describe('HeaderAssembler', () => {
-  test('returns the headers of each record, regardless of earlier records', () => {
-    fc.assert(
+  test('returns the headers of each record, regardless of earlier records', async () => {
+    await fc.assert(
       fc.property(fc.array(record, { maxLength: 40 }), (records) => {
         const assembler = new HeaderAssembler();
         for (const pairs of records) {

@@ -10,8 +10,8 @@ const bytes = fc.oneof(
 );
 
 describe('TextCache', () => {
-  test('decodes only short ASCII input, regardless of earlier lookups', () => {
-    fc.assert(
+  test('decodes only short ASCII input, regardless of earlier lookups', async () => {
+    await fc.assert(
       fc.property(fc.array(bytes, { maxLength: 200 }), (asked) => {
         const cache = new TextCache();
         for (const each of asked) {

@@ -11,7 +11,7 @@ import {
   type Snapshot,
   SnapshotDecoder,
 } from '@tandem/rules/snapshots';
-import { entryOf, groupBy } from '@tandem/runtime/maps';
+import { entryOf } from '@tandem/runtime/maps';
 import { FEW_ALERTS_BYTES, type MemoryAccount, type MemoryBudget } from '@tandem/runtime/memory';
 
 import { AnnouncedAlerts, type OtherGroups, type Place, type Resolutions, type Stored } from './announced-alerts.ts';
@@ -85,7 +85,6 @@ export class AlertBoard {
     const snapshot = isSummary(record) ? undefined : state.decoder.add(record);
     const offset = Math.min(state.settled, record.offset);
     if (snapshot !== undefined || !isSnapshot(record) || isSummary(record)) state.settled = record.offset + 1;
-    // The spread comes last, or Node 20 gives each snapshot a hidden class of its own, which slows every round.
     if (snapshot !== undefined) {
       const version = decoder.decode(record.key ?? undefined);
       this.#addSnapshot({ appendedAtMs: record.timestampMs, partition, offset, version, ...this.#fit(snapshot) });
@@ -215,7 +214,7 @@ export class AlertBoard {
   /** Returns the lanes of the groups that are no longer configured, by {@link laneIdOf}. */
   #removedLanes(): ReadonlyMap<string, readonly AnnouncedAlerts[]> {
     const removed = this.groups.filter(({ newest }) => !this.#options.isConfigured(newest));
-    return groupBy(removed, ({ newest }) => laneIdOf(newest));
+    return Map.groupBy(removed, ({ newest }) => laneIdOf(newest));
   }
 
   #queryOffsetOf(stored: Stored): number | undefined {

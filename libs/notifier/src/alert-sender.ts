@@ -2,7 +2,6 @@ import type { Relabeling } from '@tandem/prometheus/relabel';
 import { isFarAhead, type Label } from '@tandem/prometheus/series';
 import { labelsKey } from '@tandem/promql';
 import { relabelingOf } from '@tandem/remote-write/relabel-config';
-import { groupBy } from '@tandem/runtime/maps';
 
 import type { Destination, OutgoingAlert } from './destination.ts';
 import type { Notice } from './notices.ts';
@@ -86,7 +85,7 @@ export class AlertSender {
       const alert = { ...told.alert, startsAtMs: Math.min(told.alert.startsAtMs, nowMs) };
       this.#told.set(key, { ...told, alert, atMs: -Infinity, evaluatedAtMs: -Infinity, firesUntilMs: 0 });
     }
-    const byTenant = groupBy(this.#due(notices, settings, nowMs), (due) => this.#addresseeOf(due));
+    const byTenant = Map.groupBy(this.#due(notices, settings, nowMs), (due) => this.#addresseeOf(due));
     const results = await Promise.all(Array.from(byTenant, ([tenant, due]) => this.#send(due, tenant, signal)));
     this.#failing = new Set([...byTenant.keys()].filter((_, index) => results[index] !== true));
     return this.#failing.size === 0;

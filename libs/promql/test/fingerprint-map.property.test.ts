@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { FingerprintMap } from '../src/values/fingerprint-map.ts';
 
@@ -10,8 +10,8 @@ const step = fc.record({
   number: fc.oneof(fc.integer({ min: -1, max: 100 }), fc.constantFrom(undefined, null)),
 });
 
-test('series are found by their fingerprints, in any order, until they are removed', () => {
-  fc.assert(
+test('series are found by their fingerprints, in any order, until they are removed', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const map = new FingerprintMap();
       const model = new Map<string, number>();

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { SampleStore } from '../src/window/sample-store.ts';
 import { createSamples, type WindowSamples } from '../src/window/samples.ts';
@@ -51,8 +51,8 @@ function read(store: SampleStore, number: number, range: { fromMs: number; toMs:
 }
 
 describe('stored samples', () => {
-  test('are read back bit for bit over any range', () => {
-    fc.assert(
+  test('are read back bit for bit over any range', async () => {
+    await fc.assert(
       fc.property(fc.array(series, { minLength: 1, maxLength: 4 }), fc.nat(60), fc.nat(60), (all, from, to) => {
         const store = new SampleStore();
         fill(store, all);
@@ -65,8 +65,8 @@ describe('stored samples', () => {
     );
   });
 
-  test('survive when older blocks are freed and reused', () => {
-    fc.assert(
+  test('survive when older blocks are freed and reused', async () => {
+    await fc.assert(
       fc.property(series, series, fc.nat(60), (first, second, dropped) => {
         const store = new SampleStore();
         const range = { fromMs: first[dropped]?.timeMs ?? 0, toMs: Infinity };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { clusterIdOf, clusterKey, shardKey, tenantKey, unpairedKey } from '../src/index.ts';
 
@@ -30,8 +30,8 @@ const name = fc.oneof(awkward, fc.string({ minLength: 1, unit: 'binary' }));
 const hex = (key: Uint8Array): string => Buffer.from(key).toString('hex');
 
 describe('keys', () => {
-  test('two different pairs of names never have the same key', () => {
-    fc.assert(
+  test('two different pairs of names never have the same key', async () => {
+    await fc.assert(
       fc.property(name, name, name, name, (tenant, cluster, otherTenant, otherCluster) => {
         const same = tenant === otherTenant && cluster === otherCluster;
         expect(hex(clusterKey(tenant, cluster)) === hex(clusterKey(otherTenant, otherCluster))).toBe(same);
@@ -40,8 +40,8 @@ describe('keys', () => {
     );
   });
 
-  test('keys of different kinds never collide', () => {
-    fc.assert(
+  test('keys of different kinds never collide', async () => {
+    await fc.assert(
       fc.property(name, name, name, fc.nat(64), (tenant, cluster, otherTenant, number) => {
         const keys = [
           clusterKey(tenant, cluster),

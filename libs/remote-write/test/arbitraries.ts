@@ -1,5 +1,5 @@
 import { anyCharacter } from '@tandem/testing/arbitraries';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { Protocol } from '../src/index.ts';
 import { prometheus as v1 } from './generated/remote-write-v1.js';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { runToEnd, typeScriptArgs } from '@tandem/testing';
+import { runToEnd } from '@tandem/testing';
 
 import type { Measurement, Rule } from './measure-windows.ts';
 import { planWithCost } from './plan-with-cost.ts';
@@ -23,7 +23,7 @@ describe('the estimated cost of a rule', () => {
   beforeAll(async () => {
     // A compiler in the background would keep the windows of the previous rule alive until it is done.
     const flags = ['--expose-gc', '--single-threaded', '--no-warnings'];
-    const args = [...flags, ...typeScriptArgs(join(import.meta.dirname, 'measure-windows.ts')), JSON.stringify(RULES)];
+    const args = [...flags, join(import.meta.dirname, 'measure-windows.ts'), JSON.stringify(RULES)];
     const { exit, output } = await runToEnd({
       name: 'measurement',
       command: process.execPath,

@@ -12,7 +12,7 @@ import {
   Summary,
   SUMMARY_FUNCTIONS,
 } from '@tandem/promql/window';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ByteReader, ByteWriter } from '../src/parts/bytes.ts';
 import { readChunk, replayChunk, writeChunk } from '../src/parts/chunk.ts';
@@ -48,8 +48,8 @@ function storedSummaryOf(points: readonly Point[]): Summary {
 }
 
 describe('a chunk', () => {
-  test('gives back exactly the samples in a left-open range, and whether a stale marker ends them', () => {
-    fc.assert(
+  test('gives back exactly the samples in a left-open range, and whether a stale marker ends them', async () => {
+    await fc.assert(
       fc.property(anyPoints, fc.array(fc.nat(30)), fc.nat(10), fc.nat(30), (all, staleIndexes, from, to) => {
         const stale = all.filter((_, index) => staleIndexes.includes(index));
         const writer = new ByteWriter();
@@ -71,8 +71,8 @@ describe('a chunk', () => {
     );
   });
 
-  test('puts floats, histograms and stale markers back into a series in their order', () => {
-    fc.assert(
+  test('puts floats, histograms and stale markers back into a series in their order', async () => {
+    await fc.assert(
       fc.property(anyPoints, fc.array(fc.nat(30)), (all, staleIndexes) => {
         const points = all.filter((_, index) => !staleIndexes.includes(index));
         const staleTimesMs = all.filter((point) => !points.includes(point)).map(({ timeMs }) => timeMs);
@@ -91,8 +91,8 @@ describe('a chunk', () => {
 });
 
 describe('a summary', () => {
-  test('is read as it was written', () => {
-    fc.assert(
+  test('is read as it was written', async () => {
+    await fc.assert(
       fc.property(anyPoints, (points) => {
         expect(storedSummaryOf(points)).toEqual(new Summary().addWindow(windowOf(points), 'all'));
       }),
@@ -120,8 +120,8 @@ describe('a summary', () => {
 
   test.each([...SUMMARY_FUNCTIONS.keys()].filter((name) => !FITTED.includes(name)))(
     'stands in for its samples in %s',
-    (name) => {
-      fc.assert(
+    async (name) => {
+      await fc.assert(
         fc.property(tame, cuts, (points, at) => {
           const [wanted, actual] = bothWays(name, points, at);
           expect(closeTo(numbers(actual), numbers(wanted))).toEqual(numbers(wanted));
@@ -130,8 +130,8 @@ describe('a summary', () => {
     },
   );
 
-  test('fits a line through large values without losing digits', () => {
-    fc.assert(
+  test('fits a line through large values without losing digits', async () => {
+    await fc.assert(
       fc.property(pointsOf(small), cuts, (points, at) => {
         fc.pre(points.length > (at[0] ?? 0) + 1 && at[0] !== at[2]);
         const line = points.map(({ timeMs }) => ({ timeMs, value: 1e15 + 3 * (timeMs - START_MS) }));
@@ -149,8 +149,8 @@ describe('a summary', () => {
 });
 
 describe('spans', () => {
-  test('tile a range with at most 14 per level below the top', () => {
-    fc.assert(
+  test('tile a range with at most 14 per level below the top', async () => {
+    await fc.assert(
       fc.property(fc.nat(1e6), fc.nat(3000), (first, count) => {
         const range = { fromMs: first * SPAN_MS, toMs: (first + count) * SPAN_MS };
         const spans = spansOf(range, TOP_LEVEL);
@@ -172,8 +172,8 @@ describe('spans', () => {
       fc.nat(8).map((spans) => spans * SPAN_MS),
     );
 
-  test('of a cover hold each sealed moment of its window once, and summarise nothing outside it', () => {
-    fc.assert(
+  test('of a cover hold each sealed moment of its window once, and summarise nothing outside it', async () => {
+    await fc.assert(
       fc.property(upTo(20 * DAY), upTo(DAY / 8), fc.boolean(), upTo(DAY), (length, offsetMs, isSummarised, afterMs) => {
         const timeMs = START_MS + afterMs;
         const rangeMs = length + SPAN_MS;

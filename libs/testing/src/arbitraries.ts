@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const LAST_CODE_POINT = 0x10_ffff;
 const FIRST_SURROGATE = 0xd800;

@@ -7,7 +7,7 @@ export { withFileLock } from './launch/file-lock.ts';
 export { expectOwnNamespaces, ownNamespaces } from './launch/namespaces.ts';
 export { type Output } from './launch/output.ts';
 export { freePort, freePorts, httpOk, portOpen } from './launch/ports.ts';
-export { type Exit, launch, LaunchedProcess, type LaunchOptions, runToEnd, typeScriptArgs } from './launch/process.ts';
+export { type Exit, launch, LaunchedProcess, type LaunchOptions, runToEnd } from './launch/process.ts';
 export { availability, type Requirement } from './launch/requirement.ts';
 export { seenBy, smallFileSystem, withSmallFileSystem } from './launch/small-file-system.ts';
 export { TcpBalancer } from './launch/tcp-balancer.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
 import { isWatermark, type Settings, settingsRecord } from '@tandem/records';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { DedupSettings } from '../src/index.ts';
 import type { TallyRow } from '../src/output/tally.ts';
@@ -196,7 +196,7 @@ const crashes = fc.array(fc.tuple(fc.integer({ min: 0, max: 8 }), fc.constantFro
 describe('exactly once', () => {
   test('every sample is emitted once and in order across failovers and crashes', async () => {
     await fc.assert(
-      fc.asyncProperty(requests, batches, crashes, async (sent, sizes, crashPoints) => {
+      fc.property(requests, batches, crashes, async (sent, sizes, crashPoints) => {
         const storage = await run(sent, { batches: sizes, crashes: crashPoints });
         const output = emittedByCluster(storage);
         for (const name of SERIES) {
@@ -215,7 +215,7 @@ describe('exactly once', () => {
 
   test('outputs and elections are the same bytes regardless of batching and crashes', async () => {
     await fc.assert(
-      fc.asyncProperty(requests, batches, crashes, async (sent, sizes, crashPoints) => {
+      fc.property(requests, batches, crashes, async (sent, sizes, crashPoints) => {
         const baseline = await run(sent, { batches: [1000], crashes: [] });
         const withCrashes = await run(sent, { batches: sizes, crashes: crashPoints });
         for (const topic of [TOPICS.deduped, TOPICS.elections]) {
@@ -228,7 +228,7 @@ describe('exactly once', () => {
 
   test('the ledger has every sample once regardless of batching and crashes', async () => {
     await fc.assert(
-      fc.asyncProperty(requests, batches, crashes, async (sent, sizes, crashPoints) => {
+      fc.property(requests, batches, crashes, async (sent, sizes, crashPoints) => {
         const baseline = await run(sent, { batches: [1000], crashes: [] });
         const withCrashes = await run(sent, { batches: sizes, crashes: crashPoints });
         expect(await ledgerOf(withCrashes)).toEqual(await ledgerOf(baseline));
@@ -280,7 +280,7 @@ describe('exactly once', () => {
     });
     const someInstances = fc.array(instance, { minLength: 1, maxLength: 6 });
     await fc.assert(
-      fc.asyncProperty(requests, batches, someInstances, async (sent, sizes, instances) => {
+      fc.property(requests, batches, someInstances, async (sent, sizes, instances) => {
         const withCrashes = await runConfigured(sent, sizes, instances);
         const baseline = await runAgain(withCrashes);
         for (const topic of [TOPICS.deduped, TOPICS.elections]) {
@@ -294,7 +294,7 @@ describe('exactly once', () => {
   test('passing out-of-order samples keeps the output deterministic and free of repeats', async () => {
     const settings: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
     await fc.assert(
-      fc.asyncProperty(requests, batches, crashes, async (sent, sizes, crashPoints) => {
+      fc.property(requests, batches, crashes, async (sent, sizes, crashPoints) => {
         const baseline = await run(sent, { batches: [1000], crashes: [], settings });
         const withCrashes = await run(sent, { batches: sizes, crashes: crashPoints, settings });
         expect(contents(withCrashes, TOPICS.deduped)).toEqual(contents(baseline, TOPICS.deduped));

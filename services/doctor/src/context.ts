@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { InstanceReader } from '@tandem/admin/status/instance-reader';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -14,7 +12,6 @@ export async function withContext<T>(
 ): Promise<T> {
   const done = new AbortController();
   const stopping = done.signal;
-  setMaxListeners(Infinity, stopping);
   const reader = new InstanceReader({ topic: installation.instancesTopic(log), signal: stopping, now, timeoutMs });
   const { version } = installation;
   try {

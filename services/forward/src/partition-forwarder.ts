@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import {
   type Claim,
   type LogRecord,
@@ -84,8 +82,6 @@ export class PartitionForwarder {
     this.#options = options;
     this.#stopping = AbortSignal.any([claim.signal, options.stopping, this.#done.signal]);
     const abandon = AbortSignal.any([claim.signal, options.abandon]);
-    // Every shard listens to these.
-    setMaxListeners(Infinity, this.#stopping, abandon);
     this.#rounds = new RoundSender(this.#backlog, { ...options, stopping: this.#stopping, abandon });
     this.#readUpTo = claim.position;
     this.#committed = claim.position;

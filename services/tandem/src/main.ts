@@ -1,8 +1,10 @@
 import { CommandExit } from '@tandem/admin/command-exit';
+import { useSmallBufferPool } from '@tandem/runtime/buffers';
 import { describeError, remedyOf, TandemError } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 const [command, ...argv] = process.argv.slice(2);
+useSmallBufferPool();
 
 try {
   // `tandem alerts` bypasses commander and the other commands to start faster.

@@ -38,17 +38,19 @@ describe('the tarball, installed in an empty folder', () => {
   testInstalledTandem(user, () => 'abc1234');
 });
 
-describe('the tarball, installed globally on Node.js 22', () => {
-  const version = '22.24.0';
+describe('the tarball, installed globally', () => {
   const user = new User();
-  beforeAll(async () => {
-    await user.install('global', `node-${process.platform}-${process.arch}@${version}`);
-    await user.install('global', tarball);
-  });
+  beforeAll(() => user.install('global', tarball));
 
-  test('runs on that version', async () => {
-    expect(await user.run('node', ['--version'])).toBe(`v${version}`);
-  });
   testInstalledTandem(user, () => 'abc1234');
   testDemo(user);
+});
+
+test('on an older Node.js, the tarball says which version it needs', async () => {
+  const user = new User();
+  await user.install('global', tarball);
+  await user.install('global', `node-${process.platform}-${process.arch}@24.24.0`);
+  await expect(user.run('tandem', ['--version'])).rejects.toThrow(
+    /Node\.js 26 or newer is needed, but .* is v24\.24\.0/u,
+  );
 });

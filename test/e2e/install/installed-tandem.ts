@@ -8,7 +8,7 @@ import { ROOT } from '@tandem/testing';
 import { type User, VERSION } from './user.ts';
 
 /** A release of the Node.js that deploy/Dockerfile ships. */
-export const IMAGE_NODE = '24.24.0';
+export const IMAGE_NODE = '26.15.1';
 
 /** Creates an error while Tandem's code is on the stack, and throws it on SIGUSR2. */
 const CRASH = `

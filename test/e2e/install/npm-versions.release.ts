@@ -28,19 +28,7 @@ describe('a git URL, installed globally by this machine’s npm over an earlier 
   testInstalledTandem(user, () => repository.commit);
 });
 
-describe('a git URL, installed globally by npm 10, which comes with Node.js 20 and 22', () => {
-  const user = new User();
-  beforeAll(async () => {
-    await user.install('global', 'npm@10.9.11');
-    assert.equal(await user.run('npm', ['--version']), '10.9.11');
-    await user.install('global', repository.url);
-    await user.run('npm', ['uninstall', '--global', 'npm']);
-  });
-
-  testInstalledTandem(user, () => repository.commit);
-});
-
-describe('a git+https URL, installed globally by npm 12 on Node.js 24', () => {
+describe('a git+https URL, installed globally by npm 12', () => {
   const user = new User();
   let server: GitServer;
   beforeAll(async () => {

@@ -1,5 +1,4 @@
 // A series of the reduced store's answer is right if the raw store has had about that value lately.
-import { groupBy } from '@tandem/runtime/maps';
 import { Excuses } from '@tandem/testing';
 
 import { queryFor, STEP_MS } from '../../chaos/installation/ask.ts';
@@ -30,9 +29,9 @@ export function judgeReduced(run: Run): ReducedOutcome {
   const excuses = new Excuses();
   const counts = { live: [0, 0] as [number, number], afterwards: [0, 0] as [number, number] };
   const keyOf = ({ question, cluster }: BothAnswers): string => queryFor(question.query, [cluster]);
-  const raw = groupBy([...run.reduced.live, ...run.reduced.afterwards], keyOf);
+  const raw = Map.groupBy([...run.reduced.live, ...run.reduced.afterwards], keyOf);
   for (const when of ['live', 'afterwards'] as const) {
-    for (const [query, answers] of groupBy(run.reduced[when], keyOf)) {
+    for (const [query, answers] of Map.groupBy(run.reduced[when], keyOf)) {
       const judged = answers.filter((each) => isJudged(run, each, when, excuses));
       const errors = judged.map((each) => worstErrorOf(each, raw.get(query) ?? []));
       const wrong = errors.filter(({ share }) => Math.abs(share) > TOLERANCE);

@@ -9,7 +9,6 @@ import {
 import { formatDuration } from '@tandem/runtime/config/duration';
 import { formatSize } from '@tandem/runtime/config/size';
 
-import { groupBy } from '../group-by.ts';
 import { firstFew } from '../text/words.ts';
 
 const UNFINISHED_RESTORE =
@@ -100,7 +99,7 @@ export function describeDifferences(
 }
 
 function listValues(differences: readonly TopicDifference[]): string {
-  const topicsOf = groupBy(
+  const topicsOf = Map.groupBy(
     differences,
     ({ setting, expected, actual }) =>
       `${setting} is ${formatValue(setting, actual)} instead of ${formatValue(setting, expected)}`,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { parseTime } from '@tandem/runtime/config';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { parseSelector } from '../../src/text/series-selector.ts';
 import { formatSeries, matches } from '../../src/text/series.ts';
@@ -56,12 +56,12 @@ describe('a selector', () => {
     expect(parseSelector(text)).toEqual({ ok: false, problem: expect.stringContaining(problem) as unknown });
   });
 
-  it('round-trips through formatSeries', () => {
+  it('round-trips through formatSeries', async () => {
     const text = fc.string({ unit: 'grapheme', minLength: 1 });
     const labels = fc
       .dictionary(text, text)
       .map((entries) => Object.entries(entries).map(([name, value]) => ({ name, value })));
-    fc.assert(
+    await fc.assert(
       fc.property(text, labels, (metric, others) => {
         const series = [{ name: '__name__', value: metric }, ...others.filter(({ name }) => name !== '__name__')];
         const read = parseSelector(formatSeries(series));

@@ -1,5 +1,4 @@
 // What an entry would make of one metric.
-import { groupBy } from '@tandem/runtime/maps';
 
 import { type AggregateEntry, isQuantile, kindByName } from '../entries/index.ts';
 import { intervalOf } from '../forms/find-form.ts';
@@ -52,7 +51,7 @@ export function treatmentOf({ metric, series, others }: Matched, settings: Setti
   ];
   const intervalMs = intervalOf(scrapeMs, settings.intervalMs);
   const taken = misfits.has('twin') ? [] : mergeable.filter((seen) => !isRaw(formOf(seen)));
-  const byInterval = groupBy(taken, (seen) => asAggregated(formOf(seen))?.intervalMs ?? intervalMs);
+  const byInterval = Map.groupBy(taken, (seen) => asAggregated(formOf(seen))?.intervalMs ?? intervalMs);
   const perMinute = Array.from(
     byInterval,
     ([ownMs, own]) => (keysWithout(own, settings.without).size * 60_000) / ownMs,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { AlertTable } from '../../src/alerts/alert-table.ts';
 import type { Alert } from '../../src/alerts/alert.ts';
@@ -20,8 +20,8 @@ const step = fc.record({
 });
 const NOW_MS = 100_000;
 
-test('a filter finds what a full scan finds while alerts are received, read back and forgotten', () => {
-  fc.assert(
+test('a filter finds what a full scan finds while alerts are received, read back and forgotten', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20 }), (steps) => {
       const table = new AlertTable();
       for (const { action, fingerprint, pairs, endsAtMs, matchers } of steps) {

@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { AlertmanagerConfig } from '../../src/config/alertmanager-config.ts';
 import { formatAlertmanagerConfig, readAlertmanagerConfig, type ReadOptions } from '../../src/config/read-config.ts';
@@ -117,7 +117,7 @@ describe('modes', () => {
 });
 
 describe('robustness', () => {
-  it('arbitrary input is accepted or rejected without throwing', () => {
+  it('arbitrary input is accepted or rejected without throwing', async () => {
     const piece = fc.constantFrom(
       'route',
       'receivers',
@@ -151,7 +151,7 @@ describe('robustness', () => {
       '%',
       '@',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
         const outcome = readAlertmanagerConfig(pieces.join(''));
         expect(outcome.ok || outcome.problems.length > 0).toBe(true);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { GroupTable, sortAlerts } from '../../src/groups/group-table.ts';
 import {
@@ -43,8 +43,8 @@ describe('group ticks', () => {
     expect(tickAfter(schedule(), timeMs)).toBe(after);
   });
 
-  it('are always one interval apart', () => {
-    fc.assert(
+  it('are always one interval apart', async () => {
+    await fc.assert(
       fc.property(fc.nat(10_000_000), fc.integer({ min: 1, max: 600_000 }), (timeMs, groupIntervalMs) => {
         const own = schedule({ groupIntervalMs });
         const next = tickAfter(own, timeMs);
@@ -123,7 +123,7 @@ describe('GroupTable', () => {
 });
 
 describe('sortAlerts', () => {
-  it('sorts by job, instance and then all labels, with a missing job or instance last', () => {
+  it('sorts by job, instance and then all labels, with a missing job or instance last', async () => {
     const order = [
       { job: 'a', instance: '1' },
       { job: 'a', instance: '2' },
@@ -134,7 +134,7 @@ describe('sortAlerts', () => {
       { a: '1' },
       { a: '1', b: '1' },
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(order, { minLength: order.length }), (shuffled) => {
         const sorted = sortAlerts(shuffled.map((pairs) => alert(pairs)));
         expect(sorted.map(({ labels }) => Object.fromEntries(labels))).toEqual(order);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { createMatcher, MATCH_TYPES } from '@tandem/prometheus/series';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { MatcherMode } from '../../src/labels/label-set.ts';
 import { formatMatcher, formatMatchers, matchesAll } from '../../src/matchers/matcher.ts';
@@ -148,8 +148,8 @@ describe('a matcher tests the whole value, which is "" for a missing label', () 
 
 describe('round trips', () => {
   const text = fc.string({ unit: 'grapheme' });
-  it('any formatted matcher parses back in the UTF-8 syntax', () => {
-    fc.assert(
+  it('any formatted matcher parses back in the UTF-8 syntax', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...MATCH_TYPES.slice(0, 2)), text, text, (type, name, value) => {
         fc.pre(name !== '');
         const matcher = createMatcher(type, name, value);

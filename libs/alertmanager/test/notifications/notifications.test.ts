@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { alertHash } from '../../src/labels/alert-hash.ts';
 import { decideNotification } from '../../src/notifications/decide-notification.ts';
@@ -100,8 +100,8 @@ describe('the notification log', () => {
     entry({ timestampMs, firing: set(timestampMs) }),
   );
 
-  it('merges idempotently, commutatively and associatively', () => {
-    fc.assert(
+  it('merges idempotently, commutatively and associatively', async () => {
+    await fc.assert(
       fc.property(entries, entries, entries, (a, b, c) => {
         expect(newerEntry(a, a)).toEqual(a);
         expect(newerEntry(a, b)).toEqual(newerEntry(b, a));
@@ -167,13 +167,13 @@ describe('claims', () => {
     expect(claimStatusOf(after([10, claim('a', 100)], [20, other]), 'b', 30).kind).toBe('held');
   });
 
-  it('have at most one holder for any sequence of records', () => {
+  it('have at most one holder for any sequence of records', async () => {
     const step = fc.record({
       id: fc.constantFrom('a', 'b', 'c'),
       gap: fc.nat(20),
       length: fc.integer({ min: 1, max: 60 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
         let state: TargetState = {};
         let nowMs = 0;

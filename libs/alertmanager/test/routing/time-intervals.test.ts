@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { TimeZone } from '@tandem/go/time';
 import type { Outcome } from '@tandem/prometheus/series';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   formatMinute,
@@ -117,8 +117,8 @@ describe('ranges survive parsing and formatting', () => {
     expect(round(parseYears('2026:2026'), formatRange)).toBe('2026');
   });
 
-  it('every minute of the day', () => {
-    fc.assert(
+  it('every minute of the day', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 1440 }), (minute) => {
         expect(value(parseTimeRange('00:00', formatMinute(minute))).endMinute).toBe(minute);
       }),

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Matcher } from '@tandem/prometheus/series';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { SilenceIndex } from '../../src/silences/silence-index.ts';
 import { SilenceTable } from '../../src/silences/silence-table.ts';
@@ -20,7 +20,7 @@ function silenceOf(id: number, ...matcherSets: readonly (readonly Matcher[])[]):
   };
 }
 
-test('the index agrees with a full scan as silences are added and removed', () => {
+test('the index agrees with a full scan as silences are added and removed', async () => {
   const pattern = fc.array(fc.constantFrom('a', 'b', 'ab', '.*', '|', '(a|bb)', '(ab)?', 'b+', '(?i:A)'), {
     maxLength: 4,
   });
@@ -32,7 +32,7 @@ test('the index agrees with a full scan as silences are added and removed', () =
   const alerts = values.flatMap((x) =>
     values.map((y) => new Map(Object.entries({ x, y }).filter(([, value]) => value !== ''))),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(sets, fc.nat(20))), (steps) => {
       const index = new SilenceIndex();
       const kept = new Array<Silence>();

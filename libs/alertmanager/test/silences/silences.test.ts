@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { SilenceTable } from '../../src/silences/silence-table.ts';
 import {
@@ -134,8 +134,8 @@ describe('a stored silence', () => {
     expect(silenceMatches(meant, labels({ c: 'xx' }))).toBe(true);
   });
 
-  it('converges on the latest update, in any arrival order', () => {
-    fc.assert(
+  it('converges on the latest update, in any arrival order', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.nat(1000), { minLength: 1, maxLength: 6 }), (times) => {
         const last = times.map((updatedAtMs) => silence({ updatedAtMs })).reduce((a, b) => newerSilence(a, b));
         expect(last.updatedAtMs).toBe(Math.max(...times));
@@ -153,7 +153,7 @@ describe('SilenceTable', () => {
     matcher('=~', 'a', '1|2'),
   ];
 
-  it('agrees with a full scan after any inserts, updates and deletes', () => {
+  it('agrees with a full scan after any inserts, updates and deletes', async () => {
     const step = fc.record({
       id: fc.constantFrom('s1', 's2', 's3'),
       matchers: fc.array(fc.constantFrom(...MATCHERS), { minLength: 1, maxLength: 2 }),
@@ -163,7 +163,7 @@ describe('SilenceTable', () => {
       deleted: fc.boolean(),
       asked: fc.constantFrom('1', '2'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
         const table = new SilenceTable();
         for (const [index, { id, matchers, others, startsAtMs, length, deleted, asked }] of steps.entries()) {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import protobuf from 'protobufjs/minimal.js';
 
 import { alertHash } from '../../src/labels/alert-hash.ts';
@@ -143,7 +143,7 @@ describe('malformed snapshots', () => {
     expect(readSilencesSnapshot(new Uint8Array())).toEqual({ ok: true, records: [] });
   });
 
-  it('arbitrary bytes are accepted or rejected without throwing', () => {
+  it('arbitrary bytes are accepted or rejected without throwing', async () => {
     const whole = [fixture('v034-silences'), fixture('v034-nflog')];
     const changed = fc
       .tuple(fc.constantFrom(...whole), fc.array(fc.tuple(fc.nat(475), fc.nat(255)), { maxLength: 4 }))
@@ -152,7 +152,7 @@ describe('malformed snapshots', () => {
         for (const [at, byte] of changes) copy[at % copy.length] = byte;
         return copy;
       });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 60 }), changed), (bytes) => {
         return [readSilencesSnapshot(bytes), readNflogSnapshot(bytes)].every(
           (outcome) => outcome.ok || /^record \d+, at byte \d+: ./u.test(outcome.problem),

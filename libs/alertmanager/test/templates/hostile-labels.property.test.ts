@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import MarkdownIt from 'markdown-it';
 import { type DefaultTreeAdapterMap, parse } from 'parse5';
 
@@ -45,7 +45,7 @@ describe('hostile labels in HTML', () => {
     '<b>',
   );
 
-  it('add no element, attribute or script URL', () => {
+  it('add no element, attribute or script URL', async () => {
     const page =
       VARIABLES +
       `<title>§</title><style>p { color: §; font: "§"; background: url(§) }</style><p>§<§<!-- § -->
@@ -53,15 +53,15 @@ describe('hostile labels in HTML', () => {
       <textarea>§</textarea><script>f(§, "§", /§/)</script><hr>`.replaceAll('§', '{{ $v }}');
     const render = (value: string): unknown => skeleton(parse(templates.html(page, labelled(value))));
     const harmless = render('a');
-    fc.assert(
+    await fc.assert(
       fc.property(label, (value) => expect(render(value)).toEqual(harmless)),
       RUNS,
     );
   });
 
-  it('reach a script as the strings they are', () => {
+  it('reach a script as the strings they are', async () => {
     const script = `${VARIABLES}<script>[{{ $v }}, "{{ $v }}", \`{{ $v }}\`].join("")</script>`;
-    fc.assert(
+    await fc.assert(
       fc.property(label, (value) => {
         const code = templates.html(script, labelled(value)).slice('<script>'.length, -'</script>'.length);
         expect(runInNewContext(code)).toBe(value.repeat(3));
@@ -88,8 +88,8 @@ describe('hostile labels in chats', () => {
   const source = `${VARIABLES}{{ $v }}{{ $w }} {{ $note }} [{{ .CommonLabels.Values | join "" | toLower }}] {{ printf "%q" $w }}`;
   const markdown = new MarkdownIt({ html: true });
 
-  it.each(['slack', 'markdown'] as const)('make no link, tag or mention in %s, alone or together', (markup) => {
-    fc.assert(
+  it.each(['slack', 'markdown'] as const)('make no link, tag or mention in %s, alone or together', async (markup) => {
+    await fc.assert(
       fc.property(label, label, (v, w) => {
         const text = templates.text(source, labelled(v, undefined, w), markup);
         const html = markdown.render(text);
@@ -101,26 +101,29 @@ describe('hostile labels in chats', () => {
     );
   });
 
-  it.each(['slack', 'markdown'] as const)('make no link or mention in %s after a rule has changed them', (markup) => {
-    const change = fc.oneof(
-      fc.constantFrom<(value: string) => string>(JSON.stringify, (value) => value.toUpperCase()),
-      fc.nat(40).map((length) => (value: string) => `${value.slice(0, length)}...`),
-    );
-    fc.assert(
-      fc.property(label, change, (value, changed) => {
-        const text = templates.text(`${VARIABLES}{{ $note }}`, labelled(value, `(is ${changed(value)})`), markup);
-        expect(markdown.render(text)).not.toMatch(/<(a|at|img)\b|\B@channel|@everyone/i);
-        expect(text).not.toMatch(/<[!@#a-z]/i);
-      }),
-      RUNS,
-    );
-  });
+  it.each(['slack', 'markdown'] as const)(
+    'make no link or mention in %s after a rule has changed them',
+    async (markup) => {
+      const change = fc.oneof(
+        fc.constantFrom<(value: string) => string>(JSON.stringify, (value) => value.toUpperCase()),
+        fc.nat(40).map((length) => (value: string) => `${value.slice(0, length)}...`),
+      );
+      await fc.assert(
+        fc.property(label, change, (value, changed) => {
+          const text = templates.text(`${VARIABLES}{{ $note }}`, labelled(value, `(is ${changed(value)})`), markup);
+          expect(markdown.render(text)).not.toMatch(/<(a|at|img)\b|\B@channel|@everyone/i);
+          expect(text).not.toMatch(/<[!@#a-z]/i);
+        }),
+        RUNS,
+      );
+    },
+  );
 
-  it("leave no reserved character unescaped in Telegram's MarkdownV2", () => {
+  it("leave no reserved character unescaped in Telegram's MarkdownV2", async () => {
     const message = `${VARIABLES}*{{ $v }}* {{ $w }}{{ $note }} \`{{ $v }}\` [{{ $w }}](http://a/{{ $v }})`;
     const text = /[^_*[\]()~`>#+=|{}.!\\-]*/.source;
     const expected = new RegExp(`^\\*${text}\\*${text}\`[^\`\\\\]*\` \\[${text}\\]\\([^)\\\\]*\\)$`);
-    fc.assert(
+    await fc.assert(
       fc.property(label, label, (v, w) => {
         expect(
           templates.text(message, labelled(v, undefined, w), 'telegram-markdown-v2').replace(/\\[ -~]/g, 'x'),
@@ -132,10 +135,10 @@ describe('hostile labels in chats', () => {
 });
 
 describe('hostile labels in structured fields', () => {
-  it('never change the shape or a neighbour', () => {
+  it('never change the shape or a neighbour', async () => {
     const label = hostile(': ', '- ', '\nfixed: 2', '", "fixed": "', '[1]', '{a: b}', ' #', '.nan', '---');
     const sources = ['fixed: 1\nv: {{ $v }}', '{"fixed": 1, "v": "{{ $v }}"}', '{fixed: 1, v: {{ printf "%q" $v }} }'];
-    fc.assert(
+    await fc.assert(
       fc.property(
         label.filter((value) => value.trim() !== ''),
         fc.constantFrom(...sources),

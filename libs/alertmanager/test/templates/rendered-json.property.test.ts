@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { readJsonValue } from '../../src/templates/rendered-json.ts';
 import { readRendered } from '../../src/templates/rendered-yaml.ts';
@@ -7,8 +7,8 @@ import { readRendered } from '../../src/templates/rendered-yaml.ts';
 /** The marker of a document makes it YAML that is not JSON. */
 const asYaml = (text: string): unknown => readRendered(`---\n${text}`);
 
-test('JSON is read as YAML reads it', () => {
-  fc.assert(
+test('JSON is read as YAML reads it', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.jsonValue()), fc.constantFrom(0, 2), (value, indent) => {
       const text = JSON.stringify(value, undefined, indent);
       expect(readJsonValue(text)).toEqual(asYaml(text));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { jsonString } from '../../src/json/encode.ts';
 import { endOfFirstValue } from '../../src/json/read-json.ts';
@@ -10,8 +10,8 @@ const nearlyJson = fc
   .map((parts) => parts.join(''));
 
 describe('the JSON scanner', () => {
-  test('accepts any value that JSON.parse does and stops right after it', () => {
-    fc.assert(
+  test('accepts any value that JSON.parse does and stops right after it', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.constantFrom('', ' ', '\n{', ' x', ']]'), (value, behind) => {
         const text = JSON.stringify(value);
         // None of these suffixes can continue a number.
@@ -20,8 +20,8 @@ describe('the JSON scanner', () => {
     );
   });
 
-  test('agrees with JSON.parse on where a value ends and on invalid input', () => {
-    fc.assert(
+  test('agrees with JSON.parse on where a value ends and on invalid input', async () => {
+    await fc.assert(
       fc.property(nearlyJson, (text) => {
         const end = endOfFirstValue(text);
         expect(isJson(end.ok ? text.slice(0, end.value) : text)).toBe(end.ok);
@@ -40,8 +40,8 @@ function isJson(text: string): boolean {
 }
 
 describe('an encoded string', () => {
-  test('round-trips and is safe in HTML', () => {
-    fc.assert(
+  test('round-trips and is safe in HTML', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const json = jsonString(text);
         expect(JSON.parse(json)).toBe(text);

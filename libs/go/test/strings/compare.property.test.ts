@@ -1,11 +1,11 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { compareText } from '../../src/strings/compare.ts';
 
-it('strings compare by their UTF-8 bytes', () => {
+it('strings compare by their UTF-8 bytes', async () => {
   const text = fc.string({ unit: 'binary' });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (a, b) => {
       expect(Math.sign(compareText(a, b))).toBe(Buffer.from(a).compare(Buffer.from(b)));
     }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { formatPrometheusDuration, parsePrometheusDuration } from '../../src/time/prometheus-duration.ts';
 
@@ -27,8 +27,8 @@ describe('Prometheus durations', () => {
     expect(parsePrometheusDuration(text)).toEqual({ ok: false, error });
   });
 
-  it('round-trips any number of milliseconds', () => {
-    fc.assert(
+  it('round-trips any number of milliseconds', async () => {
+    await fc.assert(
       fc.property(fc.nat(), (ms) => {
         expect(parsePrometheusDuration(formatPrometheusDuration(ms))).toEqual({ ok: true, value: ms });
       }),

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { anyValue, type AnyValue, texts } from '../../src/yaml/collections.ts';
 import { emitYaml } from '../../src/yaml/emit.ts';
@@ -31,8 +31,8 @@ function values(depth: number): fc.Arbitrary<AnyValue> {
   return fc.oneof(scalar, fc.array(child, { maxLength: 4 }), map);
 }
 
-test('a printed value decodes to the same value', () => {
-  fc.assert(
+test('a printed value decodes to the same value', async () => {
+  await fc.assert(
     fc.property(values(3), (value) => {
       const document = new Map([['value', value]]);
       expect(decode(anyValue, emitYaml(anyValue.encode(document)))).toEqual(document);
@@ -41,9 +41,9 @@ test('a printed value decodes to the same value', () => {
   );
 });
 
-test('strings survive a round trip in flow style', () => {
+test('strings survive a round trip in flow style', async () => {
   const type = struct({ name: 'example', fields: { items: inline(texts) } });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(string), (items) => {
       expect(decode(type, emitYaml(type.encode({ items })))).toEqual({ items });
     }),

@@ -30,7 +30,7 @@ export class ChangeFeed {
   /** The clusters for which a message arrived during the current resync, if one is running. */
   #seenDuringResync: Set<string> | undefined;
   /** Resolves when the feed is up to date, and rejects if it fails first. */
-  #live: PromiseWithResolvers | undefined;
+  #live: PromiseWithResolvers<void> | undefined;
   #controller: AbortController | undefined;
 
   constructor(options: ChangeFeedOptions) {
@@ -75,7 +75,7 @@ export class ChangeFeed {
   #start(): void {
     if (this.#controller !== undefined) return;
     this.#controller = new AbortController();
-    this.#live = withResolvers();
+    this.#live = untilLive();
     void this.#run(this.#controller.signal);
   }
 
@@ -106,7 +106,7 @@ export class ChangeFeed {
   #fail(error: unknown): void {
     this.#options.logger.warn({ error: messageOf(error) }, 'cannot watch lease changes, retrying');
     this.#live?.reject(new RedisError(messageOf(error)));
-    this.#live = withResolvers();
+    this.#live = untilLive();
   }
 
   /** Follows one connection until it ends, and then throws. */
@@ -174,21 +174,11 @@ function isAborted(signal: AbortSignal): boolean {
   return signal.aborted;
 }
 
-interface PromiseWithResolvers {
-  readonly promise: Promise<void>;
-  readonly resolve: () => void;
-  readonly reject: (error: Error) => void;
-}
-
-function withResolvers(): PromiseWithResolvers {
-  let resolve: () => void = () => undefined;
-  let reject: (error: Error) => void = () => undefined;
-  const promise = new Promise<void>((onResolve, onReject) => {
-    resolve = onResolve;
-    reject = onReject;
-  });
-  promise.catch(() => undefined);
-  return { promise, resolve, reject };
+/** Nobody may be waiting when the feed fails, so its rejection counts as handled. */
+function untilLive(): PromiseWithResolvers<void> {
+  const live: PromiseWithResolvers<void> = Promise.withResolvers();
+  live.promise.catch(() => undefined);
+  return live;
 }
 
 function rejectOnEnd(subscriber: Redis, signal: AbortSignal): Promise<never> {

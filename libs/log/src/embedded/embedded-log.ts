@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { hasEnded, isSameScope } from '@tandem/runtime/lifecycle';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
@@ -108,8 +106,6 @@ class Client implements EmbeddedLog {
     const read = new AbortController();
     const abort = (): void => read.abort();
     if (this.#isClosing || request.signal?.aborted === true) abort();
-    // Callers often pass one signal for all partitions. Node 20 warns of a leak once a signal has eleven listeners.
-    if (request.signal !== undefined) setMaxListeners(Infinity, request.signal);
     request.signal?.addEventListener('abort', abort);
     this.#reads.add(read);
     try {

@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import type { Supervisor, Task } from '@tandem/runtime/lifecycle';
 
 import type { RecordReader } from '../log.ts';
@@ -49,7 +47,6 @@ export class TopicFollower {
   constructor(options: TopicFollowerOptions) {
     this.#options = options;
     // The read of each partition listens to it.
-    setMaxListeners(Infinity, options.task.signal);
   }
 
   /** The number of partitions, once the log has said it. */

@@ -81,7 +81,7 @@ test('any damage to any files gives the right records or a message, and a repair
   const place = fc.integer({ min: 0, max: 1_000_000 });
   const one = fc.tuple(fc.nat(1000), fc.constantFrom(...(Object.keys(harms) as Harm[])), place, fc.nat(3000));
   await fc.assert(
-    fc.asyncProperty(fc.noBias(fc.array(one, { minLength: 1, maxLength: 4 })), async (all) => {
+    fc.property(fc.noBias(fc.array(one, { minLength: 1, maxLength: 4 })), async (all) => {
       copyOriginal();
       const byFile = new Map(all.map(([pick, ...rest]) => [files[pick % files.length] ?? '', rest]));
       for (const [file, [how, at, length]] of byFile) harm(file, how, at, length);

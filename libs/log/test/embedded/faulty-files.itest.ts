@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 
 import { beforeAll, expect, test } from '@jest/globals';
-import { memoryDir, runToEnd, typeScriptArgs } from '@tandem/testing';
+import { memoryDir, runToEnd } from '@tandem/testing';
 
 const WHOLE = { texts: 'one!two!three!', lost: [], damage: 0, hadFaults: true };
 
@@ -9,7 +9,7 @@ let outcomes: Record<string, unknown>;
 
 beforeAll(async () => {
   const directory = memoryDir('log-faulty');
-  const args = [...typeScriptArgs(join(import.meta.dirname, 'child/faulty-files.ts')), directory.path];
+  const args = [join(import.meta.dirname, 'child/faulty-files.ts'), directory.path];
   const { output } = await runToEnd({ name: 'faulty-files', command: process.execPath, args });
   await directory.remove();
   outcomes = JSON.parse(output) as Record<string, unknown>;

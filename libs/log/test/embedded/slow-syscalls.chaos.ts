@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 
 import { expect, test } from '@jest/globals';
-import { launch, type Requirement, runToEnd, tempDir, typeScriptArgs } from '@tandem/testing';
+import { launch, type Requirement, runToEnd, tempDir } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { openEmbeddedLog } from '../../src/embedded/index.ts';
@@ -46,7 +46,7 @@ describeWith('the log with slow or failing system calls', () => {
     // strace counts calls by thread.
     const failing = ['-f', '-qq', '-E', 'UV_THREADPOOL_SIZE=1', '-e', 'inject=fdatasync:error=EIO:when=2'];
     const traced = ['-P', join(directory.path, 'segment'), '-e', 'trace=fdatasync,pwrite64'];
-    const child = [process.execPath, ...typeScriptArgs(join(import.meta.dirname, 'child/failed-sync.ts'))];
+    const child = [process.execPath, join(import.meta.dirname, 'child/failed-sync.ts')];
     const args = [...failing, ...traced, ...child, directory.path];
     const { output } = await runToEnd({ name: 'sync', command: 'strace', args });
     await directory.remove();

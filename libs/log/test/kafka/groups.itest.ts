@@ -3,16 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { whenAborted } from '@tandem/runtime/time';
-import {
-  acquireKafka,
-  type Kafka,
-  kafka,
-  launch,
-  type LaunchedProcess,
-  typeScriptArgs,
-  uniquePrefix,
-  until,
-} from '@tandem/testing';
+import { acquireKafka, type Kafka, kafka, launch, type LaunchedProcess, uniquePrefix, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { parseAddress } from '../../src/kafka/cluster/brokers.ts';
@@ -59,13 +50,7 @@ describeWith('members of a group', () => {
     const started = await launch({
       name: 'copier',
       command: process.execPath,
-      args: [
-        ...typeScriptArgs(join(import.meta.dirname, 'support/copier.ts')),
-        broker.brokers.join(','),
-        group,
-        input,
-        output,
-      ],
+      args: [join(import.meta.dirname, 'support/copier.ts'), broker.brokers.join(','), group, input, output],
     });
     processes.push(started);
     await started.waitForLine(/^joined/);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { parseText } from '../../src/exposition/parse-text.ts';
 
@@ -29,8 +29,8 @@ function lineOf({
 }
 
 describe('parsing', () => {
-  it('round-trips generated samples', () => {
-    fc.assert(
+  it('round-trips generated samples', async () => {
+    await fc.assert(
       fc.property(fc.array(sample, { maxLength: 8 }), (samples) => {
         const result = parseText(samples.map(lineOf).join('\n'));
         const expected = samples.map(({ metric, labels, value, timestampMs }) => ({
@@ -46,7 +46,7 @@ describe('parsing', () => {
     );
   });
 
-  it('never throws, and reports a valid line number', () => {
+  it('never throws, and reports a valid line number', async () => {
     const piece = fc.constantFrom(
       'm',
       '{',
@@ -64,7 +64,7 @@ describe('parsing', () => {
       'NaN',
       'é',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
         const text = pieces.join('');
         const result = parseText(text);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { negotiateFormat } from '../../src/exposition/negotiate-format.ts';
 import { parseText } from '../../src/exposition/parse-text.ts';
@@ -21,8 +21,8 @@ const family = fc.record({
 });
 
 describe('text output', () => {
-  test('round-trips any names, labels and numbers', () => {
-    fc.assert(
+  test('round-trips any names, labels and numbers', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(family, { maxLength: 4, selector: ({ name: of }) => of }), (families) => {
         const writer = negotiateFormat('text/plain;escaping=allow-utf-8').createWriter();
         for (const { samples, ...head } of families) {

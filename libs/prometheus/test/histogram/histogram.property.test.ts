@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { add, averageHistograms, compact, subtract, sumHistograms } from '../../src/histogram/arithmetic.ts';
 import { emptyLike, type FloatHistogram, type Incompatible } from '../../src/histogram/float-histogram.ts';
@@ -44,8 +44,8 @@ function known<T>(result: T | Incompatible | undefined): T {
 const plus = (a: FloatHistogram, b: FloatHistogram): FloatHistogram => compact(known(add(a, b)));
 
 describe('arbitrary histograms', () => {
-  test('have the same sum in any order', () => {
-    fc.assert(
+  test('have the same sum in any order', async () => {
+    await fc.assert(
       fc.property(compatible(3), ([a, b, c]) => {
         const first = known(a);
         const second = known(b);
@@ -59,8 +59,8 @@ describe('arbitrary histograms', () => {
     );
   });
 
-  test('keep every observation in a bucket', () => {
-    fc.assert(
+  test('keep every observation in a bucket', async () => {
+    await fc.assert(
       fc.property(compatible(2), ([a, b]) => {
         const { count, zeroCount, positive, negative } = plus(known(a), known(b));
         const all = [zeroCount, ...positive.counts, ...negative.counts];
@@ -69,8 +69,8 @@ describe('arbitrary histograms', () => {
     );
   });
 
-  test('are unchanged, apart from layout, by adding and subtracting another', () => {
-    fc.assert(
+  test('are unchanged, apart from layout, by adding and subtracting another', async () => {
+    await fc.assert(
       fc.property(compatible(2), ([a, b]) => {
         const first = known(a);
         const second = known(b);
@@ -81,8 +81,8 @@ describe('arbitrary histograms', () => {
     );
   });
 
-  test('show no reset when observations were only added', () => {
-    fc.assert(
+  test('show no reset when observations were only added', async () => {
+    await fc.assert(
       fc.property(compatible(2), ([a, b]) => {
         const sum = plus(known(a), known(b));
         expect(detectReset(sum, known(a))).toBe(false);
@@ -90,8 +90,8 @@ describe('arbitrary histograms', () => {
     );
   });
 
-  test('average to themselves', () => {
-    fc.assert(
+  test('average to themselves', async () => {
+    await fc.assert(
       fc.property(compatible(1), ([a]) => {
         const histogram = compact(known(a));
         expect(known(averageHistograms([histogram, histogram, histogram, histogram]))).toEqual(histogram);
@@ -99,9 +99,9 @@ describe('arbitrary histograms', () => {
     );
   });
 
-  test('have monotonic quantiles that histogramFraction inverts', () => {
+  test('have monotonic quantiles that histogramFraction inverts', async () => {
     const phi = fc.double({ min: 0.001, max: 0.999, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(exponentials, phi, phi, (histogram, one, other) => {
         fc.pre(histogram.count > 0);
         const lower = Math.min(one, other);
@@ -114,8 +114,8 @@ describe('arbitrary histograms', () => {
     );
   });
 
-  test('round-trip through a remote write message', () => {
-    fc.assert(
+  test('round-trip through a remote write message', async () => {
+    await fc.assert(
       fc.property(compatible(1), ([histogram]) => {
         expect(fromMessage(toMessage(known(histogram)))).toEqual({ ok: true, value: histogram });
       }),

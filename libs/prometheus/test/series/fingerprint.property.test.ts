@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type Fingerprint, fingerprintOf, toHex } from '../../src/series/fingerprint.ts';
 import { LabelHasher } from '../../src/series/label-hasher.ts';
@@ -12,16 +12,16 @@ const shuffled = labels.chain((list) =>
 );
 
 describe('the fingerprint of a series', () => {
-  it('does not depend on label order', () => {
-    fc.assert(
+  it('does not depend on label order', async () => {
+    await fc.assert(
       fc.property(shuffled, ([list, other]) => {
         expect(fingerprintOf(other)).toEqual(fingerprintOf(list));
       }),
     );
   });
 
-  it('ignores the replica label and empty labels', () => {
-    fc.assert(
+  it('ignores the replica label and empty labels', async () => {
+    await fc.assert(
       fc.property(labels, fc.string(), fc.string(), (list, replica, empty) => {
         const others = list.filter(({ name }) => name !== '__replica__' && name !== empty);
         const more = [{ name: '__replica__', value: replica }, ...others, { name: empty, value: '' }];
@@ -30,8 +30,8 @@ describe('the fingerprint of a series', () => {
     );
   });
 
-  it('changes with any label: its name, its value, its absence, or a value that moves to another name', () => {
-    fc.assert(
+  it('changes with any label: its name, its value, its absence, or a value that moves to another name', async () => {
+    await fc.assert(
       fc.property(labels, label, (list, one) => {
         const others = list.filter(({ name }) => name !== one.name && name !== `${one.name}x`);
         const prints = [

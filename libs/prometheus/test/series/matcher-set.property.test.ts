@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { MatcherSet } from '../../src/series/matcher-set.ts';
 import { createMatcher, type Matcher } from '../../src/series/matcher.ts';
@@ -10,11 +10,11 @@ function memberOf(pattern: string): { readonly matcher: Matcher } {
   return { matcher: matcher.value };
 }
 
-test('a set agrees with its matchers as they come and go', () => {
+test('a set agrees with its matchers as they come and go', async () => {
   const part = fc.constantFrom('a', '[ab]', '.*', '|', '(a|bb)', 'b+', '(?i)A', '(?s:.)', '\\b', '$', '^', 'é?');
   const pattern = fc.array(part, { maxLength: 4 }).map((parts) => parts.join(''));
   const values = ['', 'a', 'A', 'b', 'ab', 'abb', 'a b', 'a\n', 'aé'];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(pattern, fc.nat(60)), { minLength: 10, maxLength: 20 }), (steps) => {
       const set = new MatcherSet<ReturnType<typeof memberOf>>();
       const kept: ReturnType<typeof memberOf>[] = [];

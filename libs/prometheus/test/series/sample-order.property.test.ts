@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type SampleOrder, SeriesTable } from '../../src/series/series-table.ts';
 
@@ -56,8 +56,8 @@ function run(samples: readonly Passed[], isPassed: (n: number) => boolean) {
 }
 
 describe('sample order', () => {
-  test('samples are classified like in the reference model', () => {
-    fc.assert(
+  test('samples are classified like in the reference model', async () => {
+    await fc.assert(
       fc.property(arrivals(near), fc.boolean(), (samples, allowed) => {
         const { verdicts } = run(samples, () => allowed);
         expect(verdicts.map(({ order }) => order)).toEqual(verdicts.map(({ expected }) => expected));
@@ -66,8 +66,8 @@ describe('sample order', () => {
     );
   });
 
-  test('no sample is accepted twice', () => {
-    fc.assert(
+  test('no sample is accepted twice', async () => {
+    await fc.assert(
       fc.property(arrivals(near), (samples) => {
         const { passed } = run(samples, () => true);
         expect(new Set(passed.map(({ timestampMs }) => timestampMs)).size).toBe(passed.length);
@@ -75,9 +75,9 @@ describe('sample order', () => {
     );
   });
 
-  test('a table rebuilt from a suffix of the history agrees on samples newer than the omitted prefix', () => {
+  test('a table rebuilt from a suffix of the history agrees on samples newer than the omitted prefix', async () => {
     const probes = Array.from({ length: 41 }, (_, i) => i - 20);
-    fc.assert(
+    await fc.assert(
       fc.property(arrivals(near), fc.array(fc.boolean()), fc.nat({ max: 40 }), (samples, allowed, cut) => {
         const { passed } = run(samples, (n) => allowed[n] ?? true);
         const from = Math.min(cut, passed.length);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { SampleList } from '../../src/series/sample-list.ts';
 import { SeriesTable } from '../../src/series/series-table.ts';
@@ -63,8 +63,8 @@ function rowsOf(table: SeriesTable): string {
 }
 
 describe('a series table', () => {
-  it('behaves like a Map through growth and pruning', () => {
-    fc.assert(
+  it('behaves like a Map through growth and pruning', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 400 }), (steps) => {
         const table = new SeriesTable({ capacity: 1 });
         const model = new Model();
@@ -83,7 +83,7 @@ describe('a series table', () => {
     );
   });
 
-  it('records a batch like individual samples, in whatever order its series come', () => {
+  it('records a batch like individual samples, in whatever order its series come', async () => {
     const series = 150;
     const stepMs = fc.constantFrom(15_000, 15_000, 15_000, 0, -15_000, -7000, 2 ** 30, 2 ** 30 - 1);
     const value = fc.constantFrom<ListedSample['value']>(0, 7, NaN, 'stale');
@@ -91,7 +91,7 @@ describe('a series table', () => {
       maxLength: 3,
     });
     const scrape = fc.record({ stepMs, source: fc.constantFrom(1, 1, 1, 2), isReversed: fc.boolean(), odd });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(scrape, { maxLength: 12 }), (scrapes) => {
         const single = new SeriesTable({ capacity: 1 });
         const batched = new SeriesTable({ capacity: 1 });
@@ -113,11 +113,11 @@ describe('a series table', () => {
     );
   });
 
-  it('stops a batch exactly at the samples that follow a hole', () => {
+  it('stops a batch exactly at the samples that follow a hole', async () => {
     const distances = fc.array(fc.constantFrom(1000, 14_000, 15_000, 22_500, 30_000, 600_000, 700_000), {
       maxLength: 9,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(distances, (all) => {
         const table = new SeriesTable();
         const row = table.rowOf(1, ~1);

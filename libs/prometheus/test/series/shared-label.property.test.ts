@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { anyCharacter } from '@tandem/testing/arbitraries';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { LabelBlock, LabelHasher, sharedLabel } from '../../src/series/index.ts';
 
@@ -10,8 +10,8 @@ const text = fc.oneof(
 );
 const label = fc.record({ name: text, value: text });
 
-it('a shared label has the text and the hash of its bytes, whatever was shared before', () => {
-  fc.assert(
+it('a shared label has the text and the hash of its bytes, whatever was shared before', async () => {
+  await fc.assert(
     fc.property(label, ({ name, value }) => {
       const bytes = new TextEncoder().encode(name + value);
       const hasher = new LabelHasher(new DataView(bytes.buffer));
@@ -31,10 +31,10 @@ it('a label that has come twice is still shared after a flood of ids', () => {
   expect(afterIds(2)).toBe(afterIds(200_000));
 });
 
-it('a block has the bytes of each series, whatever it shares with the one before', () => {
+it('a block has the bytes of each series, whatever it shares with the one before', async () => {
   const seriesOf = (pool: readonly { name: string; value: string }[]) =>
     fc.array(fc.array(fc.constantFrom(...pool), { maxLength: 5 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(label, { minLength: 1, maxLength: 4 }).chain(seriesOf), (series) => {
       const block = new LabelBlock({
         sizeOf: ({ nameUtf8, valueUtf8 }) => nameUtf8.byteLength + valueUtf8.byteLength,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { compressZstd, decompressZstd } from '@tandem/runtime/zstd';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   compress,
@@ -99,14 +99,14 @@ function podScrape(series: number): Uint8Array {
 }
 
 describe('the compact encoding', () => {
-  it('restores every byte of series that resemble each other', () => {
-    fc.assert(fc.property(scrape, expectRoundTrip), { numRuns: testRuns(100) });
+  it('restores every byte of series that resemble each other', async () => {
+    await fc.assert(fc.property(scrape, expectRoundTrip), { numRuns: testRuns(100) });
   });
 
-  it('restores every byte of requests of both protocols, damaged or not', () => {
+  it('restores every byte of requests of both protocols, damaged or not', async () => {
     const intact = fc.tuple(protocol, requestModel).map(([version, model]) => bytesOf(version, model));
     const broken = damaged.map(([, bytes]) => bytes);
-    fc.assert(fc.property(fc.oneof(intact, broken), expectRoundTrip), { numRuns: testRuns(70) });
+    await fc.assert(fc.property(fc.oneof(intact, broken), expectRoundTrip), { numRuns: testRuns(70) });
   });
 
   it.each<[string, () => Uint8Array]>([
@@ -131,11 +131,11 @@ describe('the compact encoding', () => {
   it.each([
     { name: 'b', value: '1' },
     { name: 'id', value: 'k'.repeat(110) },
-  ])('leaves out the label $name and nothing else', (omitted) => {
+  ])('leaves out the label $name and nothing else', async (omitted) => {
     const usualLabel = someLabel.filter((field) => field[1] !== 0x80);
     const series = fc.tuple(fc.array(usualLabel, { maxLength: 6 }), sample);
     const isKept = (field: readonly number[]): boolean => field.join() !== label(omitted.name, omitted.value).join();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(series, { maxLength: 20 }), (all) => {
         const sent = request(...all.map(([labels, point]) => message(1, ...labels, point)));
         const wanted = request(...all.map(([labels, point]) => message(1, ...labels.filter(isKept), point)));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { isStaleAt, SeriesTable } from '@tandem/prometheus/series';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { encode, observe, type Protocol, rewrite, type SeriesTracker } from '../../src/index.ts';
 import { bytesOf, damaged, protocol, request } from '../arbitraries.ts';
@@ -69,8 +69,8 @@ function valuesOf(version: Protocol, bytes: Uint8Array): readonly string[] {
 }
 
 describe('a batch tracker', () => {
-  it("is given each float's value and each histogram's count", () => {
-    fc.assert(
+  it("is given each float's value and each histogram's count", async () => {
+    await fc.assert(
       fc.property(protocol, request, (version, model) => {
         const sent = model.series.flatMap(({ samples, histograms }) => [
           ...samples.map(({ value }) => `${value}`),
@@ -90,8 +90,8 @@ describe('a batch tracker', () => {
     expect(valuesOf(version, bytes)).toEqual(['NaN', 'stale']);
   });
 
-  it('produces the same bytes as a per-sample tracker', () => {
-    fc.assert(
+  it('produces the same bytes as a per-sample tracker', async () => {
+    await fc.assert(
       fc.property(protocol, request, options, (version, model, how) => {
         const bytes = bytesOf(version, model);
         expect(rewritten(version, bytes, how, listed)).toEqual(rewritten(version, bytes, how, each));
@@ -100,8 +100,8 @@ describe('a batch tracker', () => {
     );
   });
 
-  it('produces the same result or problem for a damaged request', () => {
-    fc.assert(
+  it('produces the same result or problem for a damaged request', async () => {
+    await fc.assert(
       fc.property(damaged, options, ([version, bytes], how) => {
         expect(rewritten(version, bytes, how, listed)).toEqual(rewritten(version, bytes, how, each));
       }),
@@ -109,8 +109,8 @@ describe('a batch tracker', () => {
     );
   });
 
-  it('sees the same samples in the same order', () => {
-    fc.assert(
+  it('sees the same samples in the same order', async () => {
+    await fc.assert(
       fc.property(damaged, ([version, bytes]) => {
         const seen = (of: (note: SeriesTracker['advance']) => SeriesTracker): unknown => {
           const samples: unknown[] = [];

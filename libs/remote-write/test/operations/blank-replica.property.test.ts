@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { SeriesTable } from '@tandem/prometheus/series';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { compress, decode, decompress, inflate, observe, rewrite, toV1 } from '../../src/index.ts';
 import { patchBlock } from '../../src/snappy/patch-block.ts';
@@ -64,9 +64,9 @@ const fingerprints = (bytes: Uint8Array, replicaLabel: string | null): readonly 
 };
 
 describe('blanking the replica label', () => {
-  it('is equivalent to removing it, according to the oracle', () => {
+  it('is equivalent to removing it, according to the oracle', async () => {
     let blanked = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(ofOneReplica, { minLength: 1, maxLength: 3 }), fc.boolean(), (generated, scraped) => {
         const models = scraped ? generated.map(asScraped) : generated;
         const some = new SeriesTable();
@@ -152,8 +152,8 @@ describe('a patched block', () => {
     })
     .map((words) => Buffer.from(words.join('') + 'end'));
 
-  it('decompresses to the changed bytes, wherever the change is', () => {
-    fc.assert(
+  it('decompresses to the changed bytes, wherever the change is', async () => {
+    await fc.assert(
       fc.property(repetitive, fc.nat(), fc.integer({ min: 1, max: 5 }), (bytes, where, length) => {
         const from = where % bytes.length;
         const to = Math.min(bytes.length, from + length);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { scan, type SeriesProblem, toCanonical } from '../../src/index.ts';
 import {
@@ -42,8 +42,8 @@ const suspectsIn = (version: 'v1' | 'v2', data: Uint8Array): number =>
   expectOk(scan(version, data, LABELS, LIMITS)).summary.suspectSeries;
 
 describe('a canonical request', () => {
-  it('keeps valid series intact and sorts their labels', () => {
-    fc.assert(
+  it('keeps valid series intact and sorts their labels', async () => {
+    await fc.assert(
       fc.property(protocol, request, (version, sent) => {
         const data = bytesOf(version, sent);
         const { body, dropped } = expectOk(toCanonical(version, data, LIMITS));
@@ -65,8 +65,8 @@ describe('a canonical request', () => {
     );
   });
 
-  it('equals the input if a scan finds no suspect series', () => {
-    fc.assert(
+  it('equals the input if a scan finds no suspect series', async () => {
+    await fc.assert(
       fc.property(protocol, request, (version, sent) => {
         const data = bytesOf(version, sent);
         fc.pre(suspectsIn(version, data) === 0);
@@ -83,8 +83,8 @@ describe('a canonical request', () => {
     );
   });
 
-  it('has no suspect series', () => {
-    fc.assert(
+  it('has no suspect series', async () => {
+    await fc.assert(
       fc.property(protocol, request, (version, sent) => {
         const { body } = expectOk(toCanonical(version, bytesOf(version, sent), LIMITS));
         expect(suspectsIn(version, body)).toBe(0);

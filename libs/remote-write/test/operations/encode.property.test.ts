@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { decode, encode, type SeriesInput } from '../../src/index.ts';
 import { protocol } from '../arbitraries.ts';
@@ -21,8 +21,8 @@ const byName = (a: { readonly name: string }, b: { readonly name: string }): num
   Buffer.compare(Buffer.from(a.name), Buffer.from(b.name));
 
 describe('encoding', () => {
-  it('round-trips with sorted labels and distinguishes stale markers from NaN', () => {
-    fc.assert(
+  it('round-trips with sorted labels and distinguishes stale markers from NaN', async () => {
+    await fc.assert(
       fc.property(protocol, fc.array(series, { maxLength: 5 }), (version, input) => {
         expect(expectOk(decode(version, encode(version, input))).series).toEqual(
           input.map(({ labels, samples }) => ({
@@ -45,8 +45,8 @@ describe('encoding', () => {
     expect(expectOk(decode('v1', body)).series[0]?.labels).toEqual(labels);
   });
 
-  it('is read by the oracle too', () => {
-    fc.assert(
+  it('is read by the oracle too', async () => {
+    await fc.assert(
       fc.property(protocol, fc.array(series, { maxLength: 5 }), (version, input) => {
         const found = readBack(version, encode(version, input)).series;
         expect(found.map(({ labels }) => labels)).toEqual(

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   compress,
@@ -43,8 +43,8 @@ function partsOf(version: Protocol, data: Uint8Array, result: DivideResult): Req
   return models;
 }
 
-it('merges requests without changing their series or metadata', () => {
-  fc.assert(
+it('merges requests without changing their series or metadata', async () => {
+  await fc.assert(
     fc.property(protocol, fc.array(request, { minLength: 1, maxLength: 4 }), (version, models) => {
       expectToMerge(
         version,
@@ -99,8 +99,8 @@ it('does not resolve a dangling reference with the symbols of another request', 
   });
 });
 
-it('compresses literal blocks, alone or merged', () => {
-  fc.assert(
+it('compresses literal blocks, alone or merged', async () => {
+  await fc.assert(
     fc.property(fc.array(request, { minLength: 1, maxLength: 2 }), (models) => {
       const bodies = models.map((model) => bytesOf('v2', model));
       const merged = (pack: typeof compress) =>
@@ -117,8 +117,8 @@ it.each(['v1', 'v2'] as const)('does not merge a %s block without a length', (ve
   });
 });
 
-it('shards and halves a request without losing anything or separating a series', () => {
-  fc.assert(
+it('shards and halves a request without losing anything or separating a series', async () => {
+  await fc.assert(
     fc.property(protocol, request, (version, model) => {
       const data = bytesOf(version, { ...model, series: [...model.series, ...model.series] });
       for (const result of [shardBySeries(version, data, 4), halveBySeries(version, data)]) {
@@ -132,8 +132,8 @@ it('shards and halves a request without losing anything or separating a series',
   );
 });
 
-it('halves a request by time without losing anything', () => {
-  fc.assert(
+it('halves a request by time without losing anything', async () => {
+  await fc.assert(
     fc.property(protocol, request, (version, model) => {
       const data = bytesOf(version, model);
       const halves = partsOf(version, data, halveByTime(version, data));

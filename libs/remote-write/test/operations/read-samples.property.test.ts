@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { HistogramMessage } from '@tandem/prometheus/histogram';
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { encode, MetricFilter, type Protocol, readSamples, type SeriesInput } from '../../src/index.ts';
 import { protocol } from '../arbitraries.ts';
@@ -63,8 +63,8 @@ const series: fc.Arbitrary<SeriesInput> = fc.record({
 });
 
 describe('the samples of a request', () => {
-  it('round-trip, including histograms', () => {
-    fc.assert(
+  it('round-trip, including histograms', async () => {
+    await fc.assert(
       fc.property(protocol, fc.array(series, { maxLength: 4 }), (version, input) => {
         const found = read(version, encode(version, input));
         expect(found.map(({ items }) => items)).toEqual(
@@ -77,8 +77,8 @@ describe('the samples of a request', () => {
     );
   });
 
-  it('include histograms that protobufjs can decode', () => {
-    fc.assert(
+  it('include histograms that protobufjs can decode', async () => {
+    await fc.assert(
       fc.property(message, (histogram) => {
         const bytes = encode('v1', [{ labels: [], samples: [], histograms: [{ message: histogram, timestampMs: 7 }] }]);
         const [found] = v1.WriteRequest.decode(bytes).timeseries[0]?.histograms ?? [];
@@ -129,13 +129,13 @@ describe('a filter of metrics', () => {
     samples: [{ value: 1, timestampMs: 1_800_000_000_000 }],
   });
 
-  it('loses no series of its metrics, wherever their name stands and however long it is', () => {
+  it('loses no series of its metrics, wherever their name stands and however long it is', async () => {
     const metric = fc.oneof(fc.constantFrom('up', 'a', 'ab', 'größe', 'x'.repeat(200), 'x'.repeat(20_000)), name);
     const withName = fc.tuple(series, metric, fc.nat({ max: 2 })).map(([{ labels, ...rest }, value, at]) => {
       const others = labels.filter((label) => label.name !== '__name__');
       return { ...rest, labels: others.toSpliced(at, 0, { name: '__name__', value }) };
     });
-    fc.assert(
+    await fc.assert(
       fc.property(protocol, fc.array(fc.oneof(withName, series)), fc.array(metric), (version, input, metrics) => {
         const bytes = encode(version, input);
         const isWanted = (labels: readonly Label[]): boolean => ['', ...metrics].includes(metricOf(labels));

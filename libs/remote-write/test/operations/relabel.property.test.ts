@@ -1,7 +1,7 @@
 import { describe, expect, it, jest } from '@jest/globals';
 import type { Relabeling } from '@tandem/prometheus/relabel';
 import { compareText, type Label } from '@tandem/prometheus/series';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { encode, Relabeler } from '../../src/index.ts';
 import { bytesOf, type Pair, request, type SeriesModel } from '../arbitraries.ts';
@@ -31,9 +31,9 @@ describe.each(['v1', 'v2'] as const)('relabeling a %s request', (protocol) => {
   const numbered = (length: number, name = 'n'): Uint8Array =>
     bodyOf(...Array.from({ length }, (_, n) => ({ [name]: String(n) })));
 
-  it('changes only labels, and counts the samples of dropped series', () => {
+  it('changes only labels, and counts the samples of dropped series', async () => {
     const relabeler = new Relabeler(mixed, 50);
-    fc.assert(
+    await fc.assert(
       fc.property(request, ({ series, families }) => {
         const sorted = series.map((each) => ({
           ...each,

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 
 import { describe, expect, it } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   compress,
@@ -152,9 +152,9 @@ function incompressible(length: number): Uint8Array {
 describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
   const bodyOf = (series: readonly SeriesModel[]): Uint8Array => bytesOf(protocol, { series, families: [] });
 
-  it('gives the fingerprints and the request that the parser gives', () => {
+  it('gives the fingerprints and the request that the parser gives', async () => {
     let fast = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(scrape, rarely(fc.constant(0), 1, 7), (series, dropped) => {
         if (expectAgreement(protocol, bodyOf(series), dropped)) fast++;
       }),
@@ -164,10 +164,10 @@ describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
     expect(fast).toBeGreaterThan(15);
   });
 
-  it('keeps the same samples by index as the parser', () => {
+  it('keeps the same samples by index as the parser', async () => {
     const indexes = fc.uniqueArray(fc.nat(30), { maxLength: 30 }).map((list) => list.sort((a, b) => a - b));
     const label = rarely<string | null>(fc.constant(REPLICA), null, 'absent');
-    fc.assert(
+    await fc.assert(
       fc.property(scrape, indexes, fc.boolean(), fc.boolean(), label, (series, at, keep, onlyKept, replicaLabel) => {
         const options = () => ({ replicaLabel, onlyKept, series: new SampleIndexFilter(keep, at) });
         const input = compress(bodyOf(series));
@@ -181,8 +181,8 @@ describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
     );
   });
 
-  it('gives a compact value the same bytes as a snappy block, and keeps it compact', () => {
-    fc.assert(
+  it('gives a compact value the same bytes as a snappy block, and keeps it compact', async () => {
+    await fc.assert(
       fc.property(scrape, rarely(fc.constant(0), 1, 7), (series, dropped) => {
         const outcomeIn = (encoding: Encoding): object => {
           const seen: string[] = [];
@@ -223,8 +223,8 @@ describe.each(['v1', 'v2'] as const)('rewriting a %s block', (protocol) => {
 });
 
 describe('rewriting a block', () => {
-  it('agrees with the parser on damaged requests of any layout', () => {
-    fc.assert(
+  it('agrees with the parser on damaged requests of any layout', async () => {
+    await fc.assert(
       fc.property(damaged, fc.nat(3), ([protocol, bytes], dropped) => void expectAgreement(protocol, bytes, dropped)),
       { numRuns: testRuns(150) },
     );

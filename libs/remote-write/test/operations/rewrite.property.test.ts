@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { fingerprintOf, SeriesTable } from '@tandem/prometheus/series';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { observe, rewrite } from '../../src/index.ts';
 import { bytesOf, protocol, request, type RequestModel, type SeriesModel } from '../arbitraries.ts';
@@ -42,8 +42,8 @@ class Newest {
 const count = (model: RequestModel): number => model.series.reduce((sum, one) => sum + timesOf(one).length, 0);
 
 describe('rewriting', () => {
-  it('removes only the replica label and duplicate samples', () => {
-    fc.assert(
+  it('removes only the replica label and duplicate samples', async () => {
+    await fc.assert(
       fc.property(protocol, fc.array(request, { maxLength: 3 }), (version, models) => {
         const series = new SeriesTable();
         const newest = new Newest();
@@ -67,8 +67,8 @@ describe('rewriting', () => {
     );
   });
 
-  it('reports no change only if the output equals the input', () => {
-    fc.assert(
+  it('reports no change only if the output equals the input', async () => {
+    await fc.assert(
       fc.property(protocol, request, (version, model) => {
         const bytes = bytesOf(version, model);
         const { body, changed } = expectOk(rewrite(version, bytes.slice(), { replicaLabel: REPLICA }));
@@ -80,8 +80,8 @@ describe('rewriting', () => {
     );
   });
 
-  it('drops all samples of a request it has already seen', () => {
-    fc.assert(
+  it('drops all samples of a request it has already seen', async () => {
+    await fc.assert(
       fc.property(protocol, protocol, request, (version, other, model) => {
         const series = new SeriesTable();
         const bytes = bytesOf(version, model);
@@ -95,8 +95,8 @@ describe('rewriting', () => {
 });
 
 describe('the fingerprint on the wire', () => {
-  it('matches the label fingerprint in both protocols', () => {
-    fc.assert(
+  it('matches the label fingerprint in both protocols', async () => {
+    await fc.assert(
       fc.property(protocol, request, (version, model) => {
         const seen = new Set<string>();
         const series = { advance: (high: number, low: number) => Boolean(seen.add(`${high} ${low}`)) };

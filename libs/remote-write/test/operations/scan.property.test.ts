@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { decode, type Identity, scan, type Summary } from '../../src/index.ts';
 import { bytesOf, protocol, request, type RequestModel, type SeriesModel } from '../arbitraries.ts';
@@ -42,8 +42,8 @@ function summaryOf(model: RequestModel): Omit<Summary, 'downTargets'> {
 }
 
 describe('a scan', () => {
-  it('matches the oracle on counts, timestamps, identity and down targets', () => {
-    fc.assert(
+  it('matches the oracle on counts, timestamps, identity and down targets', async () => {
+    await fc.assert(
       fc.property(protocol, request, (version, model) => {
         const bytes = bytesOf(version, model);
         const carried = readBack(version, bytes);
@@ -61,8 +61,8 @@ describe('a scan', () => {
 });
 
 describe('decoding', () => {
-  it('matches the oracle, except that it omits empty labels', () => {
-    fc.assert(
+  it('matches the oracle, except that it omits empty labels', async () => {
+    await fc.assert(
       fc.property(protocol, request, (version, model) => {
         const bytes = bytesOf(version, model);
         expect(expectOk(decode(version, bytes)).series).toEqual(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { fingerprintOf } from '@tandem/prometheus/series';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type GroupKey, scan, shardOfLabels, split, splitBySize } from '../../src/index.ts';
 import { bytesOf, protocol, request, type RequestModel, type SeriesModel } from '../arbitraries.ts';
@@ -36,8 +36,8 @@ function seriesOf(version: Parameters<typeof bytesOf>[0], parts: readonly { read
 }
 
 describe('a split', () => {
-  it('groups intact series by pair or partition, preserving order', () => {
-    fc.assert(
+  it('groups intact series by pair or partition, preserving order', async () => {
+    await fc.assert(
       fc.property(protocol, request, (version, model) => {
         const bytes = bytesOf(version, model);
         const carried = readBack(version, bytes);
@@ -56,8 +56,8 @@ describe('a split', () => {
     );
   });
 
-  it('leaves no unused symbols in a 2.0 group', () => {
-    fc.assert(
+  it('leaves no unused symbols in a 2.0 group', async () => {
+    await fc.assert(
       fc.property(request, (model) => {
         const { groups } = expectOk(split('v2', bytesOf('v2', model), { ...LABELS, partitions: PARTITIONS }));
         for (const { body } of groups) {
@@ -75,8 +75,8 @@ describe('a split', () => {
     );
   });
 
-  it('puts each series of a spread cluster into the shard of its labels, the same for every replica', () => {
-    fc.assert(
+  it('puts each series of a spread cluster into the shard of its labels, the same for every replica', async () => {
+    await fc.assert(
       fc.property(protocol, request, sharding, (version, model, { shards, by }) => {
         const bytes = bytesOf(version, model);
         const options = { ...LABELS, partitions: PARTITIONS, shardingOf: () => ({ shards, by }) };
@@ -102,8 +102,8 @@ describe('a split', () => {
     );
   });
 
-  it('fails beyond maxGroups', () => {
-    fc.assert(
+  it('fails beyond maxGroups', async () => {
+    await fc.assert(
       fc.property(protocol, request, (version, model) => {
         const bytes = bytesOf(version, model);
         const groups = groupsOf(readBack(version, bytes)).size;
@@ -115,8 +115,8 @@ describe('a split', () => {
 });
 
 describe('a split by size', () => {
-  it('preserves all data within the limit or reports an oversized series', () => {
-    fc.assert(
+  it('preserves all data within the limit or reports an oversized series', async () => {
+    await fc.assert(
       fc.property(protocol, request, fc.integer({ min: 1, max: 600 }), (version, model, maxBytes) => {
         const bytes = bytesOf(version, model);
         const result = splitBySize(version, bytes, maxBytes);
@@ -132,8 +132,8 @@ describe('a split by size', () => {
     );
   });
 
-  it('succeeds whenever each series would fit alone', () => {
-    fc.assert(
+  it('succeeds whenever each series would fit alone', async () => {
+    await fc.assert(
       fc.property(protocol, request, (version, model) => {
         const alone = model.series.map((series) => bytesOf(version, { series: [series], families: [] }).length);
         const records = model.families.map((family) => bytesOf(version, { series: [], families: [family] }).length);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { fingerprintOf } from '@tandem/prometheus/series';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { decode, observe, type Protocol, scan, staleMarkers } from '../../src/index.ts';
 import { bytesOf, protocol, request, type RequestModel, type SeriesModel } from '../arbitraries.ts';
@@ -38,8 +38,8 @@ function marked(
 describe('a request of stale markers', () => {
   const chosenTimes = fc.array(fc.option(times, { nil: undefined }), { minLength: 1, maxLength: 4 });
 
-  it('has a marker for each selected series, without the replica label', () => {
-    fc.assert(
+  it('has a marker for each selected series, without the replica label', async () => {
+    await fc.assert(
       fc.property(
         protocol,
         request,
@@ -70,8 +70,8 @@ describe('a request of stale markers', () => {
     );
   });
 
-  it('passes a scan and has the exact marker bits and fingerprints', () => {
-    fc.assert(
+  it('passes a scan and has the exact marker bits and fingerprints', async () => {
+    await fc.assert(
       fc.property(protocol, request, times, (version, model, timestampMs) => {
         const chosen: string[] = [];
         const markerOf = (high: number, low: number): number | undefined => {
@@ -94,8 +94,8 @@ describe('a request of stale markers', () => {
     );
   });
 
-  it('has no unused symbols', () => {
-    fc.assert(
+  it('has no unused symbols', async () => {
+    await fc.assert(
       fc.property(request, times, (model, timestampMs) => {
         const markerOf = (_high: number, low: number): number | undefined =>
           (low & 1) === 0 ? timestampMs : undefined;

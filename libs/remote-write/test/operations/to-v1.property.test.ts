@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { encodeFamilies, toV1 } from '../../src/index.ts';
 import { bytesOf, request, seriesNamed, type SeriesModel } from '../arbitraries.ts';
@@ -31,14 +31,14 @@ describe('converting 2.0 to 1.0', () => {
     expect(toV1(bytes)).toMatchObject({ ok: false, problem: { code: 'too-large' } });
   });
 
-  it('drops only empty labels, start timestamps and custom buckets', () => {
-    fc.assert(
+  it('drops only empty labels, start timestamps and custom buckets', async () => {
+    await fc.assert(
       fc.property(request, ({ series }) => void expectConverted(series)),
       { numRuns: 200 },
     );
   });
 
-  it('keeps series that resemble each other apart', () => {
+  it('keeps series that resemble each other apart', async () => {
     const alike = fc.array(fc.constantFrom('a', 'b', 'x'.repeat(61)), { maxLength: 4 }).map((parts) => parts.join(''));
     const sample = fc.record({
       value: fc.constantFrom(0, 1, 2, 0.1),
@@ -51,7 +51,7 @@ describe('converting 2.0 to 1.0', () => {
         samples: fc.tuple(sample),
       })
       .map((rest) => seriesNamed('', rest));
-    fc.assert(fc.property(fc.array(series, { minLength: 10 }), (all) => void expectConverted(all)));
+    await fc.assert(fc.property(fc.array(series, { minLength: 10 }), (all) => void expectConverted(all)));
   });
 
   it('compresses repeated labels, and keeps those that recur after more than 64 KiB', () => {

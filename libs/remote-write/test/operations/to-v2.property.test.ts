@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type Protocol, removeBlanked, strip, toV2 } from '../../src/index.ts';
 import { bytesOf, protocol, request, type RequestModel, type SeriesModel, seriesNamed } from '../arbitraries.ts';
@@ -28,8 +28,8 @@ function inV2(series: SeriesModel): SeriesModel[] {
 }
 
 describe('converting to 2.0', () => {
-  it('keeps everything but empty labels, and separates samples from histograms', () => {
-    fc.assert(
+  it('keeps everything but empty labels, and separates samples from histograms', async () => {
+    await fc.assert(
       fc.property(protocol, request, (from, model) => {
         const series = asCarried(from, model).series.filter((one) => timesOf(one).length > 0);
         expect(convert(from, { series })).toEqual(series.flatMap(inV2));
@@ -72,8 +72,8 @@ describe('removing a blanked label', () => {
     expect(typeof block === 'string' ? block : readBack('v2', inflated(block)).series).toEqual(series);
   }
 
-  it('gives the series as they were without it', () => {
-    fc.assert(
+  it('gives the series as they were without it', async () => {
+    await fc.assert(
       fc.property(request, fc.nat(140), fc.nat(140), (model, count, place) => {
         const more = Array.from({ length: count }, (_, i) => [`l${i}`, 'v'] as const);
         const series = [seriesNamed('x', { labels: more }), ...model.series]
@@ -114,8 +114,8 @@ describe('stripping', () => {
   const options = fc.record({ exemplars: fc.boolean(), histograms: fc.boolean(), families: fc.boolean() });
   const size = (series: SeriesModel): number => timesOf(series).length + series.exemplars.length;
 
-  it('removes and counts exactly what is asked for', () => {
-    fc.assert(
+  it('removes and counts exactly what is asked for', async () => {
+    await fc.assert(
       fc.property(protocol, request, options, (version, model, remove) => {
         const { series, families } = asCarried(version, model);
         const { body, ...removed } = expectOk(strip(version, bytesOf(version, model), remove));

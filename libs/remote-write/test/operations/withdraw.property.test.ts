@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { fingerprintOf } from '@tandem/prometheus/series';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { decode, encode, type Withdrawal, withdrawSeries } from '../../src/index.ts';
 import { bytesOf, protocol, request, type SeriesModel } from '../arbitraries.ts';
@@ -21,8 +21,8 @@ function markersOf(series: SeriesModel, timestamp: number | undefined): readonly
 }
 
 describe('withdrawing series', () => {
-  it('leaves only their markers, and keeps the other series and the metadata', () => {
-    fc.assert(
+  it('leaves only their markers, and keeps the other series and the metadata', async () => {
+    await fc.assert(
       fc.property(protocol, request, fc.constantFrom(undefined, 7), (version, model, markerMs) => {
         const bytes = bytesOf(version, model);
         const { series, families } = readBack(version, bytes);

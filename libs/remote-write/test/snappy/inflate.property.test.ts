@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { compress, decompress, type DecompressResult, inflate, type InflateResult } from '../../src/index.ts';
 import { WasmInstance } from '../../src/wire/wasm-instance.ts';
@@ -88,8 +88,8 @@ describe('inflate', () => {
     ['unusual elements', blocks],
     ['damaged blocks', damagedBlocks],
     ['noise', fc.uint8Array({ maxLength: 200 })],
-  ])('agrees with the native decoder on %s', (_name, arbitrary) => {
-    fc.assert(
+  ])('agrees with the native decoder on %s', async (_name, arbitrary) => {
+    await fc.assert(
       fc.property(arbitrary, (block) => {
         expect(outcome(inflate(block, LIMIT, copied))).toBe(outcome(ownOf(decompress(block, LIMIT))));
       }),
@@ -143,8 +143,8 @@ describe('the WebAssembly decoder', () => {
     return bytes === undefined ? undefined : Buffer.from(bytes);
   };
 
-  it('decodes every encoder-produced block without the fallback', () => {
-    fc.assert(
+  it('decodes every encoder-produced block without the fallback', async () => {
+    await fc.assert(
       fc.property(data, (bytes) => {
         expect(inflated(compress(bytes), bytes.length)?.equals(bytes)).toBe(true);
       }),

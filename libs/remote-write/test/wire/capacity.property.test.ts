@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type Protocol, rewrite, scan } from '../../src/index.ts';
 import { WalkError } from '../../src/wire/walk-error.ts';
@@ -61,9 +61,9 @@ function walked(
 }
 
 describe('the memory for a walk', () => {
-  it('suffices for any request when counted exactly', () => {
+  it('suffices for any request when counted exactly', async () => {
     const instance = new WasmInstance();
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, ([version, bytes]) => {
         const counted = walked(instance, version, bytes, true);
         expect(counted).toEqual(walked(instance, version, bytes, false));

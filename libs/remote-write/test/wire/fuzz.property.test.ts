@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
 import { SeriesTable } from '@tandem/prometheus/series';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   compress,
@@ -69,8 +69,8 @@ function results(version: Protocol, bytes: Uint8Array): unknown[] {
 }
 
 describe('damaged requests', () => {
-  it('never cause a throw or an out-of-bounds read', () => {
-    fc.assert(
+  it('never cause a throw or an out-of-bounds read', async () => {
+    await fc.assert(
       fc.property(damaged, ([version, bytes]) => {
         const zeros = embed(bytes, 0);
         const ones = embed(bytes, 0xff);
@@ -81,8 +81,8 @@ describe('damaged requests', () => {
     );
   });
 
-  it('are accepted by every function if a scan accepts them', () => {
-    fc.assert(
+  it('are accepted by every function if a scan accepts them', async () => {
+    await fc.assert(
       fc.property(damaged, ([version, bytes]) => {
         fc.pre(scan(version, bytes, LABELS).ok);
         const failures = results(version, bytes).filter(
@@ -96,8 +96,8 @@ describe('damaged requests', () => {
     );
   });
 
-  it('have the same counts in the oracle if a scan accepts them', () => {
-    fc.assert(
+  it('have the same counts in the oracle if a scan accepts them', async () => {
+    await fc.assert(
       fc.property(damaged, ([version, bytes]) => {
         const scanned = scan(version, bytes, LABELS, LIMITS);
         if (!scanned.ok) return;
@@ -113,8 +113,8 @@ describe('damaged requests', () => {
     );
   });
 
-  it('remain valid after a rewrite if a scan accepts them', () => {
-    fc.assert(
+  it('remain valid after a rewrite if a scan accepts them', async () => {
+    await fc.assert(
       fc.property(damaged, ([version, bytes]) => {
         fc.pre(scan(version, bytes, LABELS).ok);
         const rewritten = rewrite(version, bytes, { replicaLabel: '__replica__' });
@@ -126,8 +126,8 @@ describe('damaged requests', () => {
     );
   });
 
-  it('never cause a throw even if entirely random', () => {
-    fc.assert(
+  it('never cause a throw even if entirely random', async () => {
+    await fc.assert(
       fc.property(protocol, fc.uint8Array({ maxLength: 200 }), (version, bytes) => {
         expect(() => results(version, bytes)).not.toThrow();
       }),
@@ -149,8 +149,8 @@ describe('damaged snappy blocks', () => {
       return cut % 3 === 0 ? bytes.subarray(0, cut % (bytes.length + 1)) : bytes;
     });
 
-  it('decode to their declared length or are rejected', () => {
-    fc.assert(
+  it('decode to their declared length or are rejected', async () => {
+    await fc.assert(
       fc.property(block, (bytes) => {
         const result = decompress(bytes, LIMIT);
         const length = declaredLength(bytes);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type ItemView, observe, type Protocol, rewrite, type SeriesTracker } from '../../src/index.ts';
 import { protocol } from '../arbitraries.ts';
@@ -128,8 +128,8 @@ function reader(verdicts: readonly boolean[]): SeriesTracker & { readonly seen: 
 }
 
 describe('ItemView', () => {
-  it('matches the encoded item even after earlier items are dropped or moved', () => {
-    fc.assert(
+  it('matches the encoded item even after earlier items are dropped or moved', async () => {
+    await fc.assert(
       fc.property(
         protocol,
         fc.array(series, { maxLength: 5 }),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type Protocol, scan, type ScanResult, toCanonical } from '../../src/index.ts';
 import { fixed64, integer, message, request, text, varint } from '../bytes.ts';
@@ -90,13 +90,13 @@ const edited: fc.Arbitrary<Series> = fc.record({
 });
 
 describe.each(['v1', 'v2'] as const)('the fast path of a %s scan', (protocol) => {
-  it('judges a series as the parser does', () => {
+  it('judges a series as the parser does', async () => {
     const isSuspect = (...all: Series[]): boolean => {
       const result = scan(protocol, bodyOf(protocol, all), LABELS, LIMITS);
       return !result.ok || result.summary.suspectSeries > 0;
     };
     expect(isSuspect(ORDINARY, ORDINARY)).toBe(false);
-    fc.assert(
+    await fc.assert(
       fc.property(edited, fc.boolean(), (series, isFirst) => {
         expectAgreement(protocol, bodyOf(protocol, isFirst ? [series, ORDINARY] : [ORDINARY, series, ORDINARY]));
         // The first series of a request never takes the fast path.
@@ -106,13 +106,13 @@ describe.each(['v1', 'v2'] as const)('the fast path of a %s scan', (protocol) =>
     );
   });
 
-  it('judges a series the same whatever labels it shares with those before it', () => {
+  it('judges a series the same whatever labels it shares with those before it', async () => {
     const suspects = (...all: Series[]): number => {
       const result = scan(protocol, bodyOf(protocol, all), LABELS, LIMITS);
       return result.ok ? result.summary.suspectSeries : -1;
     };
     const relabeled = edited.map(({ labels }): Series => ({ ...ORDINARY, labels }));
-    fc.assert(
+    await fc.assert(
       fc.property(relabeled, relabeled, (one, other) => {
         const all = [ORDINARY, ORDINARY, one, one, other, ORDINARY];
         expectAgreement(protocol, bodyOf(protocol, all));

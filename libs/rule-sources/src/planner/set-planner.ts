@@ -3,7 +3,6 @@ import { Buffer } from 'node:buffer';
 import type { PlannedGroup } from '@tandem/rules/groups';
 import { type Plan, planGroups, type PlanOptions, type RuleGroup, withDuplicateLeaves } from '@tandem/rules/planning';
 import { describeError } from '@tandem/runtime/errors';
-import { groupBy } from '@tandem/runtime/maps';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { RuleConfig } from '../config/rule-config.ts';
@@ -58,7 +57,7 @@ export class SetPlanner implements Admission {
   /** Plans all rules. A rule that cannot run beside the others is skipped, because nothing may stop those. */
   plan(sets: readonly SetText[]): RollupRules {
     const config = this.#config;
-    const byTenant = groupBy(sets, ({ tenant }) => tenant);
+    const byTenant = Map.groupBy(sets, ({ tenant }) => tenant);
     const shared = [...this.#ofFiles, ...this.groupsOf(byTenant.get(null) ?? [])];
     const ofTenants = [...byTenant].flatMap(([tenant, own]) =>
       tenant === null ? [] : planTenant({ tenant, own: this.groupsOf(own), shared }, config, this.#options),

@@ -1,6 +1,5 @@
 import type { Label } from '@tandem/prometheus/series';
 import { EvaluationError, joined, labelValue } from '@tandem/promql';
-import { groupBy } from '@tandem/runtime/maps';
 
 import { describeFailures } from '../evaluate/cluster-shares.ts';
 import type { RuleOutcome } from '../evaluate/merge-stage.ts';
@@ -182,7 +181,7 @@ export class AlertsEvaluation {
    */
   #leave(rule: RuleAlerts, current: ReadonlySet<string>): void {
     const { header: place, fates, groupId } = this.#options;
-    const byFate = groupBy(rule.alerts, (alert): Fate => {
+    const byFate = Map.groupBy(rule.alerts, (alert): Fate => {
       if (!isActive(alert)) return 'ends';
       return current.has(keyOf(alert)) ? 'moved' : fates.fateOf({ place, rule, alert }, groupId);
     });

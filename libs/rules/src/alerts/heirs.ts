@@ -1,7 +1,6 @@
 // An alert is known by its labels, so it outlasts its rule if another one may yield it (see "Edits" in rollup's
 // SPEC.md).
 import { labelValue } from '@tandem/promql';
-import { groupBy } from '@tandem/runtime/maps';
 
 import type { Alerting } from '../plan/alerting.ts';
 import type { PlannedGroup, PlannedRule } from '../plan/planned-group.ts';
@@ -42,7 +41,7 @@ export class Heirs {
       planned.rules.flatMap(({ rule }) => (rule.alerting ? [{ planned, rule, alerting: rule.alerting }] : [])),
     );
     this.groups = groups;
-    this.#byName = groupBy(all, ({ alerting }) => alerting.name);
+    this.#byName = Map.groupBy(all, ({ alerting }) => alerting.name);
   }
 
   /**

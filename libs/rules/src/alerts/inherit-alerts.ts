@@ -1,5 +1,4 @@
 // Passes the alerts of rules that are edited or gone on to their heirs (see "Edits" in rollup's SPEC.md).
-import { groupBy } from '@tandem/runtime/maps';
 
 import { groupNameOf, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import { shortKeyOf } from '../plan/rule-reads.ts';
@@ -71,7 +70,7 @@ export function withInheritance(
     for (const { alert } of orphans) if (replaces(alert, alerts.get(keyOf(alert)))) alerts.set(keyOf(alert), alert);
     byKey.set(rule.key, { ...rule, error: '', alerts: [...alerts.values()] });
   };
-  for (const [{ rule, alerting }, own] of groupBy(taken, ({ successor }) => successor)) {
+  for (const [{ rule, alerting }, own] of Map.groupBy(taken, ({ successor }) => successor)) {
     const { name, key, labels } = alerting;
     // The next evaluation tells by the expression whether the rule has been edited.
     add({ name, key, labels, expression: own[0]?.rule.expression ?? rule.text }, own);

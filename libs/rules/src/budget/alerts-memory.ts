@@ -1,6 +1,5 @@
 import type { Label } from '@tandem/prometheus/series';
 import { labelValue } from '@tandem/promql';
-import { groupBy } from '@tandem/runtime/maps';
 import { FEW_ALERTS_BYTES, grownLabel, roomForAlerts } from '@tandem/runtime/memory';
 
 import type { Alert } from '../alerts/alert.ts';
@@ -61,6 +60,6 @@ export class AlertsMemory implements AlertRoom {
 
 /** Returns the value that a label has in most of some series, or the empty string. */
 function majorityOf(series: readonly (readonly Label[])[], name: string): string {
-  const byValue = groupBy(series, (labels) => labelValue(labels, name));
+  const byValue = Map.groupBy(series, (labels) => labelValue(labels, name));
   return [...byValue].find(([, own]) => 2 * own.length > series.length)?.[0] ?? '';
 }

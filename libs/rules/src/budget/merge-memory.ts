@@ -1,6 +1,6 @@
 import { labelValue } from '@tandem/promql';
 import type { GroupPartial } from '@tandem/promql/aggregate';
-import { entryOf, groupBy } from '@tandem/runtime/maps';
+import { entryOf } from '@tandem/runtime/maps';
 
 import type { GroupAlerts } from '../alerts/group-alerts.ts';
 import { RESULT_BYTES } from '../evaluate/leaf-members.ts';
@@ -97,7 +97,7 @@ export class MergeMemory {
   /** Returns what can give way: all waiting partials of a leaf in a cluster. */
   holdings(): readonly TenantHolding[] {
     return [...this.#groups].flatMap(({ planned, waiting }) =>
-      [...groupBy([...waiting()], ({ lane }) => lane)].flatMap(([lane, ticks]) => {
+      [...Map.groupBy([...waiting()], ({ lane }) => lane)].flatMap(([lane, ticks]) => {
         const indexes = new Set(ticks.flatMap(({ leaves }) => [...leaves.keys()]));
         return [...indexes].flatMap((index) => this.#holdingsOf(planned, tenantOf(lane), index, ticks));
       }),
@@ -125,7 +125,7 @@ export class MergeMemory {
       }
     };
     const partials = ticks.flatMap(({ leaves }) => leaves.get(index) ?? []);
-    return Array.from(groupBy(partials, clusterIn), ([cluster, own]) => ({
+    return Array.from(Map.groupBy(partials, clusterIn), ([cluster, own]) => ({
       tenant,
       leaf,
       cluster,

@@ -1,4 +1,3 @@
-import { groupBy } from '@tandem/runtime/maps';
 import {
   grownLabel,
   type MemoryAccount,
@@ -224,7 +223,7 @@ function consumerOf({ tenant, cluster, leaf }: TenantHolding): string {
 
 /** Returns the holdings with the same key that together have the most memory. */
 function largest(all: readonly TenantHolding[], keyOf: (holding: TenantHolding) => string): readonly TenantHolding[] {
-  const groups = Array.from(groupBy(all, keyOf).values(), (holdings) => ({ holdings, bytes: bytesOf(holdings) }));
+  const groups = Array.from(Map.groupBy(all, keyOf).values(), (holdings) => ({ holdings, bytes: bytesOf(holdings) }));
   return groups.reduce((most, each) => (each.bytes > most.bytes ? each : most), { holdings: [], bytes: 0 }).holdings;
 }
 

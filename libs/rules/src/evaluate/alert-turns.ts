@@ -4,7 +4,7 @@ import type { Label } from '@tandem/prometheus/series';
 import { labelValue } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import type { SampleSource } from '@tandem/promql/window';
-import { entryOf, groupBy } from '@tandem/runtime/maps';
+import { entryOf } from '@tandem/runtime/maps';
 
 import { ALERTS, ALERTS_FOR_STATE } from '../plan/alerting.ts';
 import { nameOf, type PlannedGroup } from '../plan/planned-group.ts';
@@ -31,7 +31,7 @@ export class AlertTurns {
 
   /** @param groups in their order, with newer versions first */
   constructor(groups: readonly PlannedGroup[]) {
-    for (const [name, [planned]] of groupBy(groups, nameOf)) {
+    for (const [name, [planned]] of Map.groupBy(groups, nameOf)) {
       if (planned === undefined) continue;
       this.#places.set(name, this.#places.size);
       for (const [index, { rule }] of planned.rules.entries()) {

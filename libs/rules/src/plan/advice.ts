@@ -10,7 +10,6 @@ import {
   type Selector,
   typeOf,
 } from '@tandem/promql/syntax';
-import { groupBy } from '@tandem/runtime/maps';
 
 import { collectSelectors, mayRecord, type RecordingRule, type RuleGroup } from './rule.ts';
 
@@ -92,7 +91,7 @@ class RuleChains {
   readonly #labelled = new Map<string, boolean>();
 
   constructor(rules: readonly RecordingRule[]) {
-    this.#byMetric = groupBy(rules, ({ record }) => record);
+    this.#byMetric = Map.groupBy(rules, ({ record }) => record);
   }
 
   /** Returns the metric names along the longest chain of rules up to this one. Only rules that aggregate are tiers. */

@@ -2,7 +2,6 @@
 // compares the model with the memory that windows really take.
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { BLOCK_BYTES, samplesPerBlock } from '@tandem/promql/window';
-import { groupBy } from '@tandem/runtime/maps';
 
 import { keyOfWindow, type LongWindow, SPAN_MS, spanAt, TOP_LEVEL } from '../parts/spans.ts';
 import type { PlannedGroup, PlannedRule } from './planned-group.ts';
@@ -88,7 +87,7 @@ function recordingIntervals(groups: readonly PlannedGroup[]): (leaf: Leaf) => nu
 function bySelector(leaves: readonly Leaf[]): readonly (readonly Leaf[])[] {
   const keyOf = ({ program }: Leaf): string =>
     JSON.stringify(program.matchers.map(({ name, type, value }) => [name, type, value]));
-  return [...groupBy(leaves, keyOf).values()];
+  return [...Map.groupBy(leaves, keyOf).values()];
 }
 
 function selectorCost(leaves: readonly Leaf[], sampling: Sampling, evaluationMs: number): RuleCost {

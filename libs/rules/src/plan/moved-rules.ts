@@ -1,5 +1,4 @@
 import { labelsKey } from '@tandem/promql';
-import { groupBy } from '@tandem/runtime/maps';
 
 import { nameOf, type PlannedGroup } from './planned-group.ts';
 import { ruleNameOf } from './rule.ts';
@@ -11,10 +10,10 @@ import { ruleNameOf } from './rule.ts';
  * @param groups all that run, with newer versions first
  */
 export function originsAmong(groups: readonly PlannedGroup[]): (group: PlannedGroup) => readonly PlannedGroup[] {
-  const older = [...groupBy(groups, nameOf).values()].flatMap((versions) => versions.slice(1));
+  const older = [...Map.groupBy(groups, nameOf).values()].flatMap((versions) => versions.slice(1));
   if (older.length === 0) return () => [];
   const all = older.flatMap((old) => outputsOf(old).map((output) => ({ old, output })));
-  const byOutput = groupBy(all, ({ output }) => output);
+  const byOutput = Map.groupBy(all, ({ output }) => output);
   return (group) => {
     const having = outputsOf(group).flatMap((output) => byOutput.get(output) ?? []);
     return [...new Set(having.map(({ old }) => old))].filter((old) => nameOf(old) !== nameOf(group));

@@ -10,7 +10,7 @@ import {
   parseExpression,
   type Selector,
 } from '@tandem/promql/syntax';
-import { entryOf, groupBy } from '@tandem/runtime/maps';
+import { entryOf } from '@tandem/runtime/maps';
 
 import { isTemplateQuery, NARROW, type TemplateQuery } from '../plan/alerting.ts';
 import type { PlannedRule } from '../plan/planned-group.ts';
@@ -127,7 +127,7 @@ export class Queries {
     // Each alert asks for its own series, so a search through all of them would take quadratic time.
     const equal = matchers.find(({ type }) => type === '=');
     const valueOf = ({ labels }: Element): string => labelValue(labels, equal?.name ?? '');
-    const index = entryOf(this.#indexes, pattern, () => groupBy(wide(), valueOf));
+    const index = entryOf(this.#indexes, pattern, () => Map.groupBy(wide(), valueOf));
     const candidates = index.get(equal?.value ?? '') ?? [];
     return candidates.filter(({ labels }) => matchesAll(matchers, labels));
   }

@@ -12,5 +12,5 @@ export function freeBuffers(buffers: readonly ArrayBufferLike[]): void {
     closedPort = new MessageChannel().port1;
     closedPort.close();
   }
-  closedPort.postMessage(undefined, buffers as readonly ArrayBuffer[]);
+  closedPort.postMessage(undefined, buffers as ArrayBuffer[]);
 }

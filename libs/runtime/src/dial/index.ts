@@ -9,7 +9,7 @@ import { systemTrust } from './system-trust.ts';
  * Sets how every client connects: to a host with several addresses, with a server name, and trusting the system's
  * certificates. Servers are not affected. Call this once in each thread that opens connections.
  *
- * Node 20 has no settings for these, and the libraries and cloud SDKs do not pass options on to all their connections.
+ * Node has no settings for these, and the libraries and cloud SDKs do not pass options on to all their connections.
  * All of them end in `Socket.connect` and `tls.connect`, which are therefore wrapped.
  */
 export function setUpDialing(): void {

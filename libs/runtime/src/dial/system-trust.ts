@@ -41,7 +41,7 @@ function contextCache(env: Environment): (options: ConnectionOptions) => SecureC
   const contexts = new Map<string, SecureContext>();
   const trusted = new FollowedFiles({
     paths: trustedPaths(env),
-    read: () => trustedCertificates(nodeCertificates(), env),
+    read: () => trustedCertificates(tls.getCACertificates(), env),
   });
   let ca: string[] | undefined;
   return (options) => {
@@ -57,10 +57,4 @@ function contextCache(env: Environment): (options: ConnectionOptions) => SecureC
     if (contexts.size > MAX_CONTEXTS) contexts.delete(leastRecent);
     return context;
   };
-}
-
-/** From Node 22.15, the default list can have more than the built-in one, through `--use-system-ca`. */
-function nodeCertificates(): readonly string[] {
-  const { getCACertificates } = tls as { readonly getCACertificates?: () => readonly string[] };
-  return getCACertificates?.() ?? tls.rootCertificates;
 }

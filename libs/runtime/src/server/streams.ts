@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import type { ServerResponse } from 'node:http';
 
 import type { Logger } from '../telemetry/logger.ts';
@@ -11,7 +10,6 @@ export function whileAdmitted(stream: Stream, isAdmitted: () => Promise<boolean>
   return (send, signal) => {
     const refusal = new AbortController();
     const ended = AbortSignal.any([signal, refusal.signal]);
-    setMaxListeners(Infinity, ended);
     return stream(async (text) => {
       if (!ended.aborted && (await isAdmitted())) await send(text);
       else refusal.abort();
@@ -32,7 +30,6 @@ export class ResponseStreams {
   begin(outgoing: ServerResponse, { status, headers, stream }: HttpResponse): void {
     const controller = new AbortController();
     const { signal } = controller;
-    setMaxListeners(Infinity, signal);
     if (this.#isEnded || outgoing.destroyed) controller.abort();
     this.#open.add(controller);
     outgoing.once('close', () => controller.abort());

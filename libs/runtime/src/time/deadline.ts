@@ -4,8 +4,7 @@ import { SYSTEM_CLOCK } from './clock.ts';
 /**
  * A signal that aborts after a timeout or together with its parent, and remembers which came first.
  *
- * It replaces `AbortSignal.any([parent, AbortSignal.timeout(ms)])`, which has two faults on Node 20: the timeout never
- * fires if the garbage collector runs before it, and the parent keeps some memory of every call.
+ * Unlike `AbortSignal.any([parent, AbortSignal.timeout(ms)])`, it can be cleared, and follows a test's clock.
  */
 export class Deadline {
   readonly #controller = new AbortController();

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { anyCharacter } from '@tandem/testing/arbitraries';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 
 import { formatYaml } from '../../src/config/format-yaml.ts';
@@ -39,9 +39,9 @@ const SYNTAX = [
 
 const text = fc.oneof(fc.constantFrom(...LOOKALIKES, ...SYNTAX), fc.string(), fc.string({ unit: anyCharacter }));
 
-test('readers of YAML 1.1 and 1.2 get what a reader of JSON gets, and a terminal gets no control characters', () => {
+test('readers of YAML 1.1 and 1.2 get what a reader of JSON gets, and a terminal gets no control characters', async () => {
   const values = fc.oneof(fc.jsonValue(), fc.dictionary(text, fc.oneof(text, fc.array(text), fc.double())));
-  fc.assert(
+  await fc.assert(
     fc.property(values, (value) => {
       const yaml = formatYaml(value);
       const expected: unknown = JSON.parse(JSON.stringify(value));

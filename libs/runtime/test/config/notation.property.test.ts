@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   formatAddress,
@@ -11,8 +11,8 @@ import {
 } from '../../src/config/index.ts';
 
 describe('durations', () => {
-  test('formatting and parsing round-trip', () => {
-    fc.assert(
+  test('formatting and parsing round-trip', async () => {
+    await fc.assert(
       fc.property(fc.nat(Number.MAX_SAFE_INTEGER), (durationMs) => {
         expect(parseDuration(formatDuration(durationMs))).toBe(durationMs);
       }),
@@ -49,8 +49,8 @@ describe('durations', () => {
 });
 
 describe('sizes', () => {
-  test('formatting and parsing round-trip', () => {
-    fc.assert(
+  test('formatting and parsing round-trip', async () => {
+    await fc.assert(
       fc.property(fc.nat(Number.MAX_SAFE_INTEGER), (bytes) => {
         expect(parseSize(formatSize(bytes))).toBe(bytes);
       }),
@@ -89,8 +89,8 @@ describe('addresses', () => {
     expect(parseAddress(text)).toBeUndefined();
   });
 
-  test('no input makes a parser throw', () => {
-    fc.assert(
+  test('no input makes a parser throw', async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         const address = parseAddress(text);
         expect(address === undefined ? undefined : parseAddress(formatAddress(address))).toEqual(address);

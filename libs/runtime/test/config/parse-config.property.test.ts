@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { anyCharacter } from '@tandem/testing/arbitraries';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { z } from 'zod';
 
@@ -39,8 +39,8 @@ describe('any input yields a configuration or well-formed problems', () => {
     for (const line of lines) expect(line).not.toMatch(/\n|undefined|\[object/u);
   }
 
-  test('any text', () => {
-    fc.assert(
+  test('any text', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(fc.string({ unit: anyCharacter }), fc.stringMatching(/^[\s\w:{}[\],&*!|>'"%@`#?-]*$/u)),
         (text) => {
@@ -50,19 +50,19 @@ describe('any input yields a configuration or well-formed problems', () => {
     );
   });
 
-  test('any YAML', () => {
-    fc.assert(
+  test('any YAML', async () => {
+    await fc.assert(
       fc.property(tree, (value) => expectOutcome(parse(stringify(value)))),
       { numRuns: 500 },
     );
   });
 
-  test('any flags and variables', () => {
+  test('any flags and variables', async () => {
     const word = fc.oneof(
       fc.constantFrom('--web.port', '--web.names=a', '--web.port=', '--', '-', '--no-'),
       fc.string(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(word),
         fc.dictionary(fc.constantFrom('TANDEM_WEB_PORT', 'TANDEM_'), fc.string()),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { Redactor } from '../../src/http-client/secrets.ts';
 
@@ -13,8 +13,8 @@ describe('a redactor', () => {
     expect(redactor.redact('nothing')).toBe('nothing');
   });
 
-  it('removes every secret, even if one contains another', () => {
-    fc.assert(
+  it('removes every secret, even if one contains another', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.string({ minLength: 9 }), { minLength: 1, maxLength: 5 }),
         fc.string(),

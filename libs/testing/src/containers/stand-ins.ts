@@ -35,9 +35,9 @@ const DEBOOTSTRAP: Command = ['debootstrap', '--variant=minbase', 'bookworm', 'r
 
 const STAND_INS: readonly StandIn[] = [
   {
-    image: 'docker.io/library/node:24-bookworm-slim',
+    image: 'docker.io/library/node:26-bookworm-slim',
     recipe: 'node',
-    download: ['npm', 'install', '--prefix=.', '--ignore-scripts', `node-linux-${process.arch}@24.23.0`, 'npm@11.19.1'],
+    download: ['npm', 'install', '--prefix=.', '--ignore-scripts', `node-linux-${process.arch}@26.15.1`, 'npm@11.21.3'],
   },
   {
     image: 'docker.io/apache/kafka:4.1.0',

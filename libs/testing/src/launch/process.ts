@@ -208,11 +208,6 @@ export async function launch(options: LaunchOptions): Promise<LaunchedProcess> {
   return new LaunchedProcess(options).start();
 }
 
-/** The arguments with which Node runs a TypeScript file. The packages that the file imports come from the build. */
-export function typeScriptArgs(file: string): string[] {
-  return [`--import=${new URL('../../../../tools/test/strip-types.mjs', import.meta.url).href}`, file];
-}
-
 /** Runs a command to its end and returns its output, standard error included. */
 export async function runToEnd(
   options: LaunchOptions & { readonly timeoutMs?: number },

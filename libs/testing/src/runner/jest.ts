@@ -3,7 +3,6 @@ import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 
 import { tempDir } from '../launch/temp-dir.ts';
-import { SHORT_RUN_FLAGS } from '../launch/v8-flags.ts';
 import { BATCH_FOLDER } from './batches.ts';
 import { type Command, ROOT, run } from './command.ts';
 import { withoutExtraCertificates } from './extra-certificates.ts';
@@ -46,7 +45,6 @@ export async function runJest(files: readonly string[], options: JestOptions): P
   const cpuTimes = join(folder.path, 'cpu-times.jsonl');
   const command: Command = [
     process.execPath,
-    ...SHORT_RUN_FLAGS,
     ...JEST,
     '--runTestsByPath',
     ...files,

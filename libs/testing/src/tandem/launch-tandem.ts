@@ -5,7 +5,6 @@ import { fileURLToPath } from 'node:url';
 import { freePort, httpOk } from '../launch/ports.ts';
 import { type Exit, launch, type LaunchedProcess, type LaunchOptions, runToEnd } from '../launch/process.ts';
 import { tempDir, type TempDir } from '../launch/temp-dir.ts';
-import { SERVER_FLAGS } from '../launch/v8-flags.ts';
 
 /** The built command line. */
 export const TANDEM = fileURLToPath(new URL('../../../../services/tandem/bin/tandem.js', import.meta.url));
@@ -74,7 +73,7 @@ export async function serve(
     name: `tandem-${name}`,
     command: process.execPath,
     runWith: options.runWith,
-    args: [...SERVER_FLAGS, ...(options.nodeFlags ?? []), script, command, ...(await prepare(address, dir)), ...flags],
+    args: [...(options.nodeFlags ?? []), script, command, ...(await prepare(address, dir)), ...flags],
     cwd: dir,
     env: { ...withoutTestVariables(), ...options.env },
     stopTimeoutMs: STOP_TIMEOUT_MS,

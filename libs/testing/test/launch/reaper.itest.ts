@@ -34,7 +34,7 @@ const alive = (pid: number): boolean => {
 
 test('leftover processes and directories are removed, even after SIGKILL', async () => {
   const source = await readFile(new URL('../../src/launch/reaper.ts', import.meta.url), 'utf8');
-  const { code } = await transform(source, { jsc: { parser: { syntax: 'typescript' }, target: 'es2023' } });
+  const { code } = await transform(source, { jsc: { parser: { syntax: 'typescript' }, target: 'esnext' } });
   await writeFile(join(dir.path, 'reaper.mjs'), code);
   await writeFile(join(dir.path, 'leaving.mjs'), LEAVING);
   const leaving = await launch({

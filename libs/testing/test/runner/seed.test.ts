@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { testSeed } from '../../src/random.ts';
 
-test('a property that names no seed runs with the seed of the run', () => {
-  expect(fc.check(fc.property(fc.nat(), () => true)).seed).toBe(testSeed());
+test('a property that names no seed runs with the seed of the run', async () => {
+  await expect(fc.assert(fc.property(fc.nat(), () => false))).rejects.toThrow(`seed: ${testSeed()},`);
 });

@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { type Clock, Deadline, whenAborted } from '@tandem/runtime/time';
 
 interface TimeoutOptions {
@@ -25,7 +23,6 @@ export async function withLogTimeout<T>(
   { clock, timeoutMs, signal }: TimeoutOptions,
 ): Promise<T | undefined> {
   const deadline = new Deadline(timeoutMs, signal, inParts(clock));
-  setMaxListeners(Infinity, deadline.signal);
   const ended = whenAborted(deadline.signal);
   try {
     return await Promise.race([work(deadline.signal).catch(() => undefined), ended]);

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { MatcherMode } from '@tandem/alertmanager';
 import { alertmanager34, alertmanager35, launchAlertmanager, launchAlerts, tempDir } from '@tandem/testing';
 import { onDemand, peerAnswers } from '@tandem/testing/suites';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { CONFIG as BASE_CONFIG } from './config.ts';
 import { type Answer, Exchange } from './exchange.ts';
@@ -75,7 +75,7 @@ function describeAlike(title: string, { start, upstreamFlags = [], after }: Comp
 
     answers.describeSeeded('random requests', () => {
       test('get the same responses', async () => {
-        for (const request of fc.sample(anyRequest, 300)) await expectSame(request);
+        for (const request of await fc.sample(anyRequest, { numRuns: 300 })) await expectSame(request);
       });
     });
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { createMatcher, type Matcher, type MatchType } from '@tandem/alertmanager';
 import type { NotificationDecision } from '@tandem/records';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type DecisionFilter, matchesDecision, OUTCOMES } from '../../src/decisions/decision-filter.ts';
 import { DecisionIndex } from '../../src/decisions/decision-index.ts';
@@ -96,8 +96,8 @@ function fail(): never {
 }
 
 describe('the decision index', () => {
-  it('always agrees with a full scan', () => {
-    fc.assert(
+  it('always agrees with a full scan', async () => {
+    await fc.assert(
       fc.property(
         placed,
         fc.array(fc.tuple(filter, fc.integer({ min: 1, max: 5 })), { maxLength: 4 }),
@@ -114,8 +114,8 @@ describe('the decision index', () => {
     );
   });
 
-  it('does not depend on the order in which partitions are read', () => {
-    fc.assert(
+  it('does not depend on the order in which partitions are read', async () => {
+    await fc.assert(
       fc.property(placed, filter, (all, wanted) => {
         const one = new DecisionIndex(EVERYTHING);
         const other = new DecisionIndex(EVERYTHING);
@@ -127,8 +127,8 @@ describe('the decision index', () => {
     );
   });
 
-  it('ignores a duplicate append', () => {
-    fc.assert(
+  it('ignores a duplicate append', async () => {
+    await fc.assert(
       fc.property(placed, fc.integer({ min: 0, max: 59 }), fc.integer({ min: 1, max: 20 }), (all, from, count) => {
         const index = new DecisionIndex(EVERYTHING);
         const again = all.slice(from, from + count);
@@ -141,8 +141,8 @@ describe('the decision index', () => {
     );
   });
 
-  it('evicts the oldest decisions at its limit and frees their memory', () => {
-    fc.assert(
+  it('evicts the oldest decisions at its limit and frees their memory', async () => {
+    await fc.assert(
       fc.property(placed, fc.integer({ min: 0, max: 8000 }), filter, (all, maxBytes, wanted) => {
         const index = new DecisionIndex({ maxAgeMs: Infinity, maxBytes });
         for (const one of all) add(index, one);
@@ -159,8 +159,8 @@ describe('the decision index', () => {
     );
   });
 
-  it('evicts decisions that are too old', () => {
-    fc.assert(
+  it('evicts decisions that are too old', async () => {
+    await fc.assert(
       fc.property(placed, fc.integer({ min: 0, max: 70 }), (all, nowMs) => {
         const index = new DecisionIndex({ maxAgeMs: 20, maxBytes: Infinity });
         for (const one of all) add(index, one);
@@ -194,8 +194,8 @@ describe('the decision index', () => {
     expect(index.size).toBe(all.filter(({ timeMs }) => timeMs >= 40_000).length);
   });
 
-  it('resumes after the cursor despite newer decisions', () => {
-    fc.assert(
+  it('resumes after the cursor despite newer decisions', async () => {
+    await fc.assert(
       fc.property(placed, fc.integer({ min: 1, max: 59 }), fc.integer({ min: 1, max: 10 }), (all, count, limit) => {
         const index = new DecisionIndex(EVERYTHING);
         for (const one of all.slice(0, count)) add(index, one);

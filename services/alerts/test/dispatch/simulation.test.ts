@@ -6,7 +6,7 @@ import {
   type Notification,
   type NotificationEntry,
 } from '@tandem/alertmanager';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   type Delivery,
@@ -211,7 +211,7 @@ describe('under random instance, log and receiver faults', () => {
   it('every group is eventually notified, with duplicates only around outages and crashes', async () => {
     const seen = { worlds: 0, deliveries: 0, doubles: 0, calm: 0 };
     await fc.assert(
-      fc.asyncProperty(world, async (setting) => {
+      fc.property(world, async (setting) => {
         const { harness, alerts } = await play(setting);
         const calm = setting.instances.every(
           ({ killedAtMs, outage }) => killedAtMs === undefined && outage === undefined,

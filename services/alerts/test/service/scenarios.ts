@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { FAILED, type Process, SENT, SimulatedCluster, START_MS } from './simulated-cluster.ts';
 

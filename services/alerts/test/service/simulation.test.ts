@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { testSeed } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { duplicates, isRecordedLate, isUncertainEnd, lateFor, sentFailOpen, unresolved } from './invariants.ts';
 import { play, type Played, type Scenario, world } from './scenarios.ts';
@@ -44,7 +44,7 @@ describe('the full service under random instance, log and receiver faults', () =
     async (seed) => {
       const seen = { deliveries: 0, calm: 0, doubles: 0 };
       await fc.assert(
-        fc.asyncProperty(world, async (setting) => {
+        fc.property(world, async (setting) => {
           const played = await play(setting);
           const { deliveries } = played.world;
           seen.deliveries += deliveries.length;

@@ -10,7 +10,7 @@ import {
 } from '@tandem/alertmanager';
 import type { LogRecord } from '@tandem/log';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ClusterKeys, type EncodedRecord } from '../../src/log/keys.ts';
 import { AlertCodec, decodeAlertRecord } from '../../src/state/alert-codec.ts';
@@ -231,8 +231,8 @@ const steps = fc.array(step, { minLength: 1, maxLength: 80 });
 const instances = fc.integer({ min: 1, max: 5 });
 
 describe('with arbitrary posts and read delays', () => {
-  it('all instances converge and stop writing', () => {
-    fc.assert(
+  it('all instances converge and stop writing', async () => {
+    await fc.assert(
       fc.property(instances, fc.boolean(), steps, (count, compactsAtOnce, todo) => {
         const play = new Play(count, compactsAtOnce);
         for (const one of todo) play.do(one);
@@ -244,8 +244,8 @@ describe('with arbitrary posts and read delays', () => {
     );
   });
 
-  it("every group's timing matches its opening in the log", () => {
-    fc.assert(
+  it("every group's timing matches its opening in the log", async () => {
+    await fc.assert(
       fc.property(instances, fc.boolean(), steps, (count, compactsAtOnce, todo) => {
         const play = new Play(count, compactsAtOnce);
         for (const one of todo) play.do(one);
@@ -263,8 +263,8 @@ describe('with arbitrary posts and read delays', () => {
     );
   });
 
-  it('a new instance rebuilds the same state from the compacted log', () => {
-    fc.assert(
+  it('a new instance rebuilds the same state from the compacted log', async () => {
+    await fc.assert(
       fc.property(instances, fc.boolean(), steps, (count, compactsAtOnce, todo) => {
         const play = new Play(count, compactsAtOnce);
         for (const one of todo) play.do(one);
@@ -279,7 +279,7 @@ describe('with arbitrary posts and read delays', () => {
 });
 
 describe('when every instance reads each post before the next', () => {
-  it('the state equals that of a single instance, whichever instance receives a post', () => {
+  it('the state equals that of a single instance, whichever instance receives a post', async () => {
     const post = fc.record({
       kind: fc.constant('post' as const),
       to: by,
@@ -287,7 +287,7 @@ describe('when every instance reads each post before the next', () => {
       n: fc.constantFrom('1', '22'),
       lengthMs: fc.constantFrom(undefined, 0, 500, 2000, 9000),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(instances, fc.array(fc.tuple(post, fc.constantFrom(100, 1500, 5000))), (count, posts) => {
         const one = new Play(1);
         const many = new Play(count);

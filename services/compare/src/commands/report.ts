@@ -1,4 +1,3 @@
-import { groupBy } from '@tandem/admin/group-by';
 import { formatTable } from '@tandem/admin/terminal/output';
 import { formatSeries } from '@tandem/admin/text/series';
 import { formatSpan, formatTime, NOTHING, rfc3339 } from '@tandem/admin/text/times';
@@ -123,7 +122,7 @@ function findingsText(findings: readonly Finding[], isOfStore: boolean): string 
   const [first] = findings;
   if (first === undefined) return '';
   const longestFirst = findings.toSorted((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs));
-  const byMetric = groupBy(longestFirst, ({ labels }) => objectOf(labels)['__name__'] ?? '');
+  const byMetric = Map.groupBy(longestFirst, ({ labels }) => objectOf(labels)['__name__'] ?? '');
   const examples = [...byMetric]
     .sort(([a, ofA], [b, ofB]) => Number(b === 'up') - Number(a === 'up') || ofB.length - ofA.length)
     .slice(0, isOfStore ? EXAMPLES : 1)

@@ -4,7 +4,6 @@ import { compareText } from '@tandem/admin/text/words';
 import { labelsKey } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import type { StoreSeries } from '@tandem/query-api';
-import { groupBy } from '@tandem/runtime/maps';
 
 import {
   FAMILY_LABELS,
@@ -70,7 +69,7 @@ export class Census {
   get suspects(): readonly Part[] {
     return [this.#ofAllReferences, this.#ofSomeReferences].flatMap(({ parts }) => {
       const mixed = shuffled(parts, this.#seed, ({ wanted }) => labelsKey(wanted[0] ?? []));
-      return inTurns(groupBy(mixed, ({ wanted }) => jobOf(wanted[0] ?? [])).values());
+      return inTurns(Map.groupBy(mixed, ({ wanted }) => jobOf(wanted[0] ?? [])).values());
     });
   }
 
@@ -97,7 +96,7 @@ export class Census {
         this.draw.offer(scope, scraped, inStore);
       } else differing.push(scraped);
     }
-    for (const families of groupBy(differing, jobOf).values()) await this.#compareSeries(scope, families);
+    for (const families of Map.groupBy(differing, jobOf).values()) await this.#compareSeries(scope, families);
   }
 
   async #compareSeries(scope: Selector, families: readonly Labels[]): Promise<void> {
@@ -136,7 +135,7 @@ export class Census {
     this.unread.withoutNumber += others.filter(({ stored }) => stored.length === 0).length;
     const kindOf = ({ references }: Joined<Listed>): Suspects =>
       serversIn(references) === this.#sides.references.length ? this.#ofAllReferences : this.#ofSomeReferences;
-    for (const [suspects, some] of groupBy(kept, kindOf)) {
+    for (const [suspects, some] of Map.groupBy(kept, kindOf)) {
       const wanted = sorted(some.map(({ scraped }) => scraped)).slice(0, MAX_SUSPECTS - suspects.series);
       this.unread.overBudget += some.length - wanted.length;
       suspects.series += wanted.length;

@@ -1,6 +1,6 @@
 // Draws the random sample: an equal share for each job, from as many metrics of one scrape target as it allows.
 import { labelsKey } from '@tandem/promql';
-import { entryOf, groupBy } from '@tandem/runtime/maps';
+import { entryOf } from '@tandem/runtime/maps';
 
 import { FAMILY_LABELS, JOB_LABELS, type Labels, only, type Selector, TARGET_LABELS } from '../servers/selectors.ts';
 import type { Sides } from '../servers/sides.ts';
@@ -78,7 +78,9 @@ export class Draw {
   /** The series of small families end up side by side, so that one query can read them. */
   #choose(known: readonly Labels[], count: number): readonly Labels[] {
     const families = [
-      ...groupBy(shuffled(known, this.#seed, labelsKey), (labels) => labelsKey(only(labels, FAMILY_LABELS))).values(),
+      ...Map.groupBy(shuffled(known, this.#seed, labelsKey), (labels) =>
+        labelsKey(only(labels, FAMILY_LABELS)),
+      ).values(),
     ];
     const chosen = new Set(inTurns(families).slice(0, count));
     return families

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { type Decision, jitterMs } from '../../src/election/decide.ts';
 import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
@@ -47,8 +47,8 @@ const outline = (decisions: readonly Decision[]): readonly string[] =>
   decisions.map(({ verdict, reason, state }) => `${verdict} ${reason} ${state?.epoch ?? 0}`);
 
 describe('elections', () => {
-  test('a record is accepted exactly when its replica is the elected one afterwards', () => {
-    fc.assert(
+  test('a record is accepted exactly when its replica is the elected one afterwards', async () => {
+    await fc.assert(
       fc.property(records, (log) => {
         run(new ElectionTable(SETTINGS), log).forEach(({ verdict, state }, i) => {
           const elected = state?.kind === 'elected' ? state.replica : undefined;
@@ -58,8 +58,8 @@ describe('elections', () => {
     );
   });
 
-  test('no failover happens before the failover timeout', () => {
-    fc.assert(
+  test('no failover happens before the failover timeout', async () => {
+    await fc.assert(
       fc.property(records, (log) => {
         for (const { effect } of run(new ElectionTable(SETTINGS), log)) {
           if (effect?.kind !== 'elect' || effect.election.previous === undefined) continue;
@@ -70,8 +70,8 @@ describe('elections', () => {
     );
   });
 
-  test('epochs increase by one and intervals are contiguous', () => {
-    fc.assert(
+  test('epochs increase by one and intervals are contiguous', async () => {
+    await fc.assert(
       fc.property(records, (log) => {
         const last = new Map<string, { epoch: number; from: number | null }>();
         run(new ElectionTable(SETTINGS), log).forEach(({ effect }, i) => {
@@ -87,8 +87,8 @@ describe('elections', () => {
     );
   });
 
-  test('a table restored at any offset makes the same decisions', () => {
-    fc.assert(
+  test('a table restored at any offset makes the same decisions', async () => {
+    await fc.assert(
       fc.property(records, fc.nat(80), (log, cut) => {
         const whole = new ElectionTable(SETTINGS);
         const expected = outline(run(whole, log));
@@ -103,8 +103,8 @@ describe('elections', () => {
     );
   });
 
-  test('update timeout and jitter do not affect verdicts or elections', () => {
-    fc.assert(
+  test('update timeout and jitter do not affect verdicts or elections', async () => {
+    await fc.assert(
       fc.property(records, fc.nat(60_000), fc.nat(60_000), (log, updateTimeoutMs, updateTimeoutJitterMs) => {
         const other = new ElectionTable({ ...SETTINGS, updateTimeoutMs, updateTimeoutJitterMs });
         expect(outline(run(other, log))).toEqual(outline(run(new ElectionTable(SETTINGS), log)));
@@ -112,9 +112,9 @@ describe('elections', () => {
     );
   });
 
-  test('without a limit, a cluster is judged as if it were alone', () => {
+  test('without a limit, a cluster is judged as if it were alone', async () => {
     const settings = { ...SETTINGS, maxClusters: 0, idleTimeoutMs: 1e12 };
-    fc.assert(
+    await fc.assert(
       fc.property(records, (log) => {
         const clamped = clamp(log);
         const together = outline(run(new ElectionTable(settings), clamped));
@@ -126,8 +126,8 @@ describe('elections', () => {
     );
   });
 
-  test('a tenant never has more clusters than its limit', () => {
-    fc.assert(
+  test('a tenant never has more clusters than its limit', async () => {
+    await fc.assert(
       fc.property(records, (log) => {
         const table = new ElectionTable(SETTINGS);
         for (const record of log) {
@@ -142,9 +142,9 @@ describe('elections', () => {
     );
   });
 
-  test('the announcement lags by less than the update timeout plus jitter', () => {
+  test('the announcement lags by less than the update timeout plus jitter', async () => {
     const boundMs = SETTINGS.updateTimeoutMs + SETTINGS.updateTimeoutJitterMs;
-    fc.assert(
+    await fc.assert(
       fc.property(records, (log) => {
         const table = new ElectionTable(SETTINGS);
         run(table, log);
@@ -156,8 +156,8 @@ describe('elections', () => {
     );
   });
 
-  test('jitter is bounded, deterministic and evenly distributed', () => {
-    fc.assert(
+  test('jitter is bounded, deterministic and evenly distributed', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.integer({ min: 1, max: 1e6 }), fc.nat(60_000), (clusterId, epoch, maxMs) => {
         const jitter = jitterMs(clusterId, epoch, maxMs);
         expect(Math.abs(jitter)).toBeLessThanOrEqual(maxMs);

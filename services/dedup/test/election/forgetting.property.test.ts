@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
@@ -45,9 +45,9 @@ function restored(table: ElectionTable): ElectionTable {
 const isForgotten = ({ silent }: StepResult): boolean => silent.some(({ replica }) => replica === undefined);
 
 describe('forgetting', () => {
-  test('no epoch of a cluster is used twice, however often it is forgotten', () => {
+  test('no epoch of a cluster is used twice, however often it is forgotten', async () => {
     let forgot = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(records, (log) => {
         const table = new ElectionTable(SETTINGS);
         const newest = new Map<string, number>();
@@ -63,8 +63,8 @@ describe('forgetting', () => {
     expect(forgot).toBeGreaterThan(0);
   });
 
-  test('a takeover at any offset forgets the same clusters', () => {
-    fc.assert(
+  test('a takeover at any offset forgets the same clusters', async () => {
+    await fc.assert(
       fc.property(records, fc.nat(120), (log, cut) => {
         const whole = new ElectionTable(SETTINGS);
         let parts = new ElectionTable(SETTINGS);
@@ -79,8 +79,8 @@ describe('forgetting', () => {
     );
   });
 
-  test('silent clusters are forgotten in bounded time without changing any verdict', () => {
-    fc.assert(
+  test('silent clusters are forgotten in bounded time without changing any verdict', async () => {
+    await fc.assert(
       fc.property(records, (log) => {
         const table = new ElectionTable(SETTINGS);
         const neverForgets = new ElectionTable({ ...SETTINGS, forgetAfterMs: 0 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ElectionTable, type JudgedRecord } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS } from '../../src/election/settings.ts';
@@ -51,8 +51,8 @@ describe('a healthy pair', () => {
   test.each([
     ['with a fixed timeout', DEFAULT_ELECTION_SETTINGS],
     ['with a learned timeout', LEARNED],
-  ])('never switches replicas %s', (_name, settings) => {
-    fc.assert(
+  ])('never switches replicas %s', async (_name, settings) => {
+    await fc.assert(
       fc.property(healthy('a'), healthy('b'), (a, b) => {
         const results = elections(new ElectionTable(settings), sent([a, b], 1800));
         expect(results.slice(1)).toEqual([]);
@@ -92,8 +92,8 @@ const unsteady = (replica: string): fc.Arbitrary<Sender> =>
 const senders = fc.tuple(unsteady('a'), unsteady('b'), unsteady('c'));
 
 describe('handovers', () => {
-  test('are at least the cool-down apart', () => {
-    fc.assert(
+  test('are at least the cool-down apart', async () => {
+    await fc.assert(
       fc.property(senders, (all) => {
         const results = elections(new ElectionTable(LEARNED), recordsOf(all, 3600));
         const times = results.filter(([, , why]) => why.startsWith('score')).map(([at]) => Math.round(at * 1000));
@@ -103,8 +103,8 @@ describe('handovers', () => {
     );
   });
 
-  test('the stored state plus later records restores the exact state', () => {
-    fc.assert(
+  test('the stored state plus later records restores the exact state', async () => {
+    await fc.assert(
       fc.property(senders, fc.double({ min: 0, max: 1, noNaN: true }), fc.nat(20_000), (all, where, sinceMs) => {
         const records = recordsOf(all, 1500);
         const at = Math.floor(where * (records.length - 1));

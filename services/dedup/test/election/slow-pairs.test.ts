@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { describe, expect, test } from '@jest/globals';
 import { decodeSamplesHeaders, encodeSamplesHeaders } from '@tandem/records';
 
@@ -9,9 +7,6 @@ import { judgedRecord } from '../../src/replica-record.ts';
 import { merge, scrapes } from '../merge/pair.ts';
 import { SETTINGS } from '../support/pipeline.ts';
 import { elections, type ElectionSummary, outage, recordsOf, type Sender, START_MS } from './senders.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 function changes(records: readonly JudgedRecord[]): readonly ElectionSummary[] {
   return elections(new ElectionTable(DEFAULT_ELECTION_SETTINGS), records).slice(1);

@@ -1,13 +1,8 @@
-import { setMaxListeners } from 'node:events';
-
 import { describe, expect, test } from '@jest/globals';
 import { Random, testSeed } from '@tandem/testing';
 
 import { SETTINGS } from '../support/pipeline.ts';
 import { heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const EVERY = 5;
 const END = 420;

@@ -1,5 +1,4 @@
 // What the events of a bad day cost, in counts that do not depend on the machine. `bench -- events` has the times.
-import { setMaxListeners } from 'node:events';
 
 import { describe, expect, test } from '@jest/globals';
 import { createMetrics } from '@tandem/runtime/telemetry';
@@ -10,9 +9,6 @@ import { type Delivery, deliveryOf, type Fleet, fleetRecords, markersIn } from '
 import { createInstance, SETTINGS, T0, TOPICS, waitFor } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const EVENT_AT = 200;
 /** The log grows by this many seconds at a time, and the metrics are read after each step. */

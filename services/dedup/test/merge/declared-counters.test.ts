@@ -1,13 +1,8 @@
-import { setMaxListeners } from 'node:events';
-
 import { expect, test } from '@jest/globals';
 import { declaredTypes, encodeFamilies, formatCounters, METRIC_TYPE } from '@tandem/remote-write';
 
 import { SETTINGS } from '../support/pipeline.ts';
 import { merge, type Request } from './pair.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const declared = declaredTypes(encodeFamilies([{ name: 'deadlocks', type: METRIC_TYPE.counter, help: '', unit: '' }]));
 const HEADER = declared.ok ? formatCounters(declared.counters) : '';

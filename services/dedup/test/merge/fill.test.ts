@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { describe, expect, test } from '@jest/globals';
 import { HEADER } from '@tandem/records';
 import { createMetrics } from '@tandem/runtime/telemetry';
@@ -54,9 +52,6 @@ function bytesOf(storage: SimulatedStorage): readonly string[] {
     return `${JSON.stringify(own)} ${Buffer.from(value ?? []).toString('base64')}`;
   });
 }
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const NEVER = (): boolean => false;
 

@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Excuses, Random, testRuns, testSeed } from '@tandem/testing';
 
@@ -7,9 +5,6 @@ import { play, type Stored } from '../play/play.ts';
 import type { Loop } from '../play/senders.ts';
 import { background, LASTING } from '../play/shapes.ts';
 import { type HealthyRun, type HealthyVerdict, judgeHealthy, playHealthy, text } from './healthy-pair.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const SEEDS = Array.from({ length: testRuns(36) }, (_, n) => 1000 * testSeed() + n);
 

@@ -1,12 +1,7 @@
-import { setMaxListeners } from 'node:events';
-
 import { describe, expect, test } from '@jest/globals';
 
 import { PATIENT, SETTINGS } from '../support/pipeline.ts';
 import { heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const END = 600;
 /** A series of replica a every 10 s, and of replica b four seconds later. */

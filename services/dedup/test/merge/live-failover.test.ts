@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { describe, expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed } from '@tandem/testing';
 
@@ -9,9 +7,6 @@ import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Line, Loop, Pair, Replica } from '../play/senders.ts';
 import { background, phasesOf } from '../play/shapes.ts';
 import { SETTINGS } from '../support/pipeline.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const SEEDS = Array.from({ length: testRuns(8) }, (_, n) => 1000 * testSeed() + n);
 

@@ -1,6 +1,5 @@
 // After a long outage, half an hour of samples arrives within a minute. Whatever waits for a decision meanwhile falls
 // far behind the rest, and must still come out.
-import { setMaxListeners } from 'node:events';
 
 import { afterAll, expect, test } from '@jest/globals';
 import { entryOf } from '@tandem/runtime/maps';
@@ -9,9 +8,6 @@ import { Excuses, Random, testRuns, testSeed } from '@tandem/testing';
 import { play } from '../play/play.ts';
 import type { Loop, Pair, Sample } from '../play/senders.ts';
 import { background, CHANGING, LASTING } from '../play/shapes.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const SHAPES = Object.values({ ...LASTING, ...CHANGING });
 

@@ -1,13 +1,8 @@
-import { setMaxListeners } from 'node:events';
-
 import { describe, expect, test } from '@jest/globals';
 
 import type { DedupSettings } from '../../src/index.ts';
 import { PATIENT, SETTINGS } from '../support/pipeline.ts';
 import { type Emitted, heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const END = 900;
 /** Series `x` of replica a, and of replica b six seconds later. */

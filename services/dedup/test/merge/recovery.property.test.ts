@@ -1,5 +1,4 @@
 // A scrape target goes down while the elected replica is not scraping it, as when the node of both is rebooted.
-import { setMaxListeners } from 'node:events';
 
 import { expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed } from '@tandem/testing';
@@ -8,9 +7,6 @@ import { NO_HANDOVERS, play, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween } from '../play/queries.ts';
 import type { Loop } from '../play/senders.ts';
 import { background } from '../play/shapes.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const SEEDS = Array.from({ length: testRuns(15) }, (_, n) => 1000 * testSeed() + n);
 /** The elected replica's first good scrape does not wait for an earlier one that is still in the standby's queue. */

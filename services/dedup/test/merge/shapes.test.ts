@@ -1,6 +1,5 @@
 // The elected replica restarts, dies or misses scrapes while the standby scrapes everything. The store must have no gap,
 // for each kind of target and rule in play/shapes.ts.
-import { setMaxListeners } from 'node:events';
 
 import { describe, expect, test } from '@jest/globals';
 import { Random, testSeed } from '@tandem/testing';
@@ -9,9 +8,6 @@ import { NO_HANDOVERS, play, type Played, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Loop, Pair } from '../play/senders.ts';
 import { background, containers, LASTING } from '../play/shapes.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 type Fault = (loops: readonly Loop[], from: number, every: number) => Omit<Pair, 'seconds'>;
 

@@ -1,12 +1,7 @@
-import { setMaxListeners } from 'node:events';
-
 import { describe, expect, test } from '@jest/globals';
 
 import { SETTINGS } from '../support/pipeline.ts';
 import { type Emitted, heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const END = 400;
 type Shown = Readonly<Record<string, number>> | 'down';

@@ -1,5 +1,4 @@
 // A standby may add to the elected replica's targets, but never a second version of one.
-import { setMaxListeners } from 'node:events';
 
 import { describe, expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed } from '@tandem/testing';
@@ -9,9 +8,6 @@ import { NO_HANDOVERS, play, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Labels, Line, Loop, Replica } from '../play/senders.ts';
 import { background, containers, phasesOf } from '../play/shapes.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const LINES: readonly Line[] = [
   ['memory', {}, 16],

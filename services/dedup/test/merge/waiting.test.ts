@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { describe, expect, test } from '@jest/globals';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
@@ -7,9 +5,6 @@ import { clockRecord, createInstance, isSettled, PATIENT, SETTINGS, TOPICS, wait
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
 import { outputOf, recordOf, type Request, scrapes, without } from './pair.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 /** The elected replica lacks 100 to 120 s, and its samples of 130 and 140 s wait for a standby that is behind. */
 const HOLE: readonly Request[] = [

@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { describe, expect, test } from '@jest/globals';
 import { rejectRecord } from '@tandem/records';
 import { decode, decompress } from '@tandem/remote-write';
@@ -23,9 +21,6 @@ import {
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
 import { overtakingSender, randomStory } from './overtaking-sender.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const PASS: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
 /** vmagent's longest wait before it tries a request again. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ClusterClock } from '../../src/output/cluster-clock.ts';
 
@@ -40,9 +40,9 @@ function queue(back: number, speed: number, until: number, age = 1): readonly Re
 }
 
 describe('the clock of a cluster', () => {
-  test('stays before the slowest queue of any backlog, never goes back, and is live soon after it', () => {
+  test('stays before the slowest queue of any backlog, never goes back, and is live soon after it', async () => {
     const shard = fc.record({ wait: fc.integer({ min: 0, max: 5 }), speed: fc.constantFrom(3, 20, 400, 10_000) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(60, 3600), fc.array(shard, { minLength: 1, maxLength: 3 }), (cut, shards) => {
         const done = 200 + cut + Math.max(...shards.map(({ wait, speed }) => wait + (cut + wait) / (speed - 1)));
         const seen = run(shards.flatMap(({ wait, speed }) => queue(200 + cut + wait, speed, done + 60)));

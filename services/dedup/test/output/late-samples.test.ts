@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { describe, expect, test } from '@jest/globals';
 
 import type { OutOfOrderRule } from '../../src/settings/output-settings.ts';
@@ -9,9 +7,6 @@ import { ledgerOf } from '../support/ledger.ts';
 import { clockRecord, createInstance, runToEnd, SETTINGS, TOPICS } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
-
-// The simulated log adds an abort listener for each wait.
-setMaxListeners(0);
 
 const RULES = ['drop', 'pass'] as const;
 

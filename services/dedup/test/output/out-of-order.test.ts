@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { decodeDedupedHeaders } from '@tandem/records';
 import { createMetrics } from '@tandem/runtime/telemetry';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { DedupSettings } from '../../src/index.ts';
 import {
@@ -79,7 +79,7 @@ describe('out-of-order samples', () => {
       { maxLength: 8 },
     );
     await fc.assert(
-      fc.asyncProperty(requests, requests, async (before, after) => {
+      fc.property(requests, requests, async (before, after) => {
         const { storage } = await runDedup(
           before.map((times, i) => request(600 + 50 * i, times)),
           PASS,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { Watermark, type WatermarkHold } from '../../src/output/watermark.ts';
 
@@ -42,9 +42,9 @@ class WatermarkHarness {
 const waiting = (key: string, last: number): WatermarkHold => ({ key, lastMs: last * 1000 });
 
 describe('the watermark of a partition', () => {
-  test('is a whole number after any pauses and backlogs, because readers refuse a record with any other', () => {
+  test('is a whole number after any pauses and backlogs, because readers refuse a record with any other', async () => {
     const step = fc.tuple(fc.constantFrom(1, 1001, 7003, 90_007, 900_001), fc.integer({ min: 0, max: 2_000_000 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), (steps) => {
         const watermark = new Watermark(SETTINGS, -Infinity);
         let nowMs = 10_000_000;
@@ -146,13 +146,13 @@ describe('the watermark of a partition', () => {
     expect(harness.at(503)).toBe(429);
   });
 
-  test('increases, stays below all timely samples and keeps up with them', () => {
+  test('increases, stays below all timely samples and keeps up with them', async () => {
     const step = fc.record({
       wait: fc.integer({ min: 0, max: 15_000 }),
       key: fc.constantFrom('a', 'b', 'c'),
       age: fc.integer({ min: 0, max: 69_000 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const watermark = new Watermark(SETTINGS, -Infinity);
         let nowMs = 1_000_000;

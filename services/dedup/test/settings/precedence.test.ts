@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { settingsOutcome, type SettingsVersion } from '../../src/settings/precedence.ts';
 
@@ -17,8 +17,8 @@ describe('settings precedence', () => {
     expect(settingsOutcome(active, offered, 3)).toBe(outcome);
   });
 
-  test('the same version wins in either arrival order', () => {
-    fc.assert(
+  test('the same version wins in either arrival order', async () => {
+    await fc.assert(
       fc.property(version, version, (one, other) => {
         const outcomes = [settingsOutcome(one, other, 3), settingsOutcome(other, one, 3)].toSorted();
         const ofSame = [one.readAtMs === other.readAtMs ? 'unchanged' : 'renewed', 'unchanged'];

@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import { parseArgs } from 'node:util';
 
 import { isWeekly } from './fill-rate.ts';
@@ -7,9 +6,6 @@ import { traceOf, violationText } from './trace.ts';
 
 /** This many failing seeds print a full trace. Later ones print only their first violation. */
 const MAX_TRACES = 3;
-
-// The simulated log adds a listener to the claim's signal at every wait.
-setMaxListeners(0);
 
 const text = { type: 'string' } as const;
 const { values } = parseArgs({ options: { runs: text, seed: text, minutes: text, lines: text, series: text } });

@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { describe, expect, test } from '@jest/globals';
 import { knownFailuresOf } from '@tandem/testing';
 
@@ -9,9 +7,6 @@ import { traceOf, violationText } from './trace.ts';
 import { makeWorld } from './world/make-world.ts';
 import { STORIES } from './world/stories.ts';
 import { TWISTS } from './world/twists.ts';
-
-// The simulated log adds a listener to the claim's signal at every wait.
-setMaxListeners(0);
 
 describe('a simulated world', () => {
   test.each(UNIT_SEEDS)(

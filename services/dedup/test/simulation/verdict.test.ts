@@ -1,14 +1,10 @@
 // Damages the output of real runs, and judges it as every simulated world is judged.
-import { setMaxListeners } from 'node:events';
 
 import { beforeAll, describe, expect, test } from '@jest/globals';
 
 import type { OutputSample } from './output.ts';
 import { simulate, type Simulation } from './simulation.ts';
 import { type Verdict, verdictOf } from './verdict.ts';
-
-// The simulated log adds a listener to the claim's signal at every wait.
-setMaxListeners(0);
 
 const COUNTER = 'c/requests_total{j0}';
 const INTERVAL_MS = 15_000;

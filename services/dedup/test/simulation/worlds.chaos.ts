@@ -1,13 +1,8 @@
-import { setMaxListeners } from 'node:events';
-
 import { expect, test } from '@jest/globals';
 
 import { CHAOS_SEEDS, FLOOR_SEEDS } from './seeds.ts';
 import { failuresOf, simulate } from './simulation.ts';
 import { violationText } from './trace.ts';
-
-// The simulated log adds a listener to the claim's signal at every wait.
-setMaxListeners(0);
 
 test.each(CHAOS_SEEDS)(
   'the world of `npm run simulate -- --seed=%i` holds the floor, and keeps both promises if it is weekly',

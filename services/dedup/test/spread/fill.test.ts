@@ -1,6 +1,4 @@
-import { setMaxListeners } from 'node:events';
-
-import { beforeAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { barrierRecord, encodeSamplesHeaders, shardKey, shardRecord } from '@tandem/records';
 import { compress, encode, scan } from '@tandem/remote-write';
 
@@ -121,8 +119,6 @@ function emittedTimes(storage: SimulatedStorage, name: string): readonly string[
 }
 
 const FILLED = '10 20 30 42+ 52+ 62+ 72+ 82+ 92+ 100+ 110'.split(' ');
-
-beforeAll(() => setMaxListeners(0));
 
 describe('a spread cluster whose elected replica cannot scrape a target', () => {
   test('is filled and handed back at the same scrapes in all shards, without markers', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { decideShard, NEW_SHARD, type ShardInput, type ShardState } from '../../src/spread/shard-state.ts';
 
@@ -99,8 +99,8 @@ describe('a shard', () => {
     ),
   );
 
-  test('never returns to an earlier epoch and accepts one replica per epoch', () => {
-    fc.assert(
+  test('never returns to an earlier epoch and accepts one replica per epoch', async () => {
+    await fc.assert(
       fc.property(fc.array(input), (inputs) => {
         const accepted = new Set<string>();
         const epochs: number[] = [];
@@ -117,8 +117,8 @@ describe('a shard', () => {
     );
   });
 
-  test('keeps the offset of its waiting records until a barrier releases them', () => {
-    fc.assert(
+  test('keeps the offset of its waiting records until a barrier releases them', async () => {
+    await fc.assert(
       fc.property(fc.array(input), (inputs) => {
         let state: ShardState = NEW_SHARD;
         for (const each of inputs) {

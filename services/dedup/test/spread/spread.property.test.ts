@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { testRuns } from '@tandem/testing';
 import { barrierRecord } from '@tandem/records';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { bytesByKey } from '../simulation/output.ts';
 import { TOPICS } from '../support/pipeline.ts';
@@ -76,7 +76,7 @@ function outputOf(storage: SimulatedStorage): ReadonlyMap<string, readonly strin
 
 describe('a spread cluster under crashes and delays', () => {
   test('emits every scrape once and in order, with the same epochs in all shards', async () => {
-    const played = fc.asyncProperty(run, async (each) => {
+    const played = fc.property(run, async (each) => {
       const harness = new SpreadHarness();
       try {
         await play(harness, each);
@@ -94,7 +94,7 @@ describe('a spread cluster under crashes and delays', () => {
   });
 
   test('emits the same bytes when its log is replayed', async () => {
-    const replayed = fc.asyncProperty(run, async (each) => {
+    const replayed = fc.property(run, async (each) => {
       const harness = new SpreadHarness();
       try {
         await play(harness, each);

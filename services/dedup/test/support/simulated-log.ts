@@ -64,7 +64,6 @@ export class SimulatedStorage {
   append(topic: string, partition: number, records: readonly TestRecord[], hole = 0): void {
     const target = this.#partition(topic, partition).records;
     let offset = this.end(topic, partition) + hole;
-    // On Node 20, `{ ...record, offset }` gives each copy a hidden class of its own, which slows down all its readers.
     for (const { key, value, headers, timestampMs, trueMs } of records) {
       target.push({ offset: offset++, key, value, headers, timestampMs, ...(trueMs !== undefined && { trueMs }) });
     }

@@ -1,6 +1,5 @@
 // The checks of what the log holds.
 import { within } from '@tandem/admin/deadline';
-import { groupBy } from '@tandem/admin/group-by';
 import { embeddedDriverOf } from '@tandem/admin/log/embedded';
 import { shorten } from '@tandem/admin/text/words';
 import type { Finding } from '@tandem/api/common';
@@ -125,7 +124,7 @@ function judgeLag(lags: readonly ConsumerLag[]): Outcome {
       },
     ];
   });
-  const worst = [...groupBy(lags, ({ name }) => name)].map(
+  const worst = [...Map.groupBy(lags, ({ name }) => name)].map(
     ([name, topics]) => `${name} ${formatSeconds(Math.max(...topics.map(({ seconds }) => seconds)))}`,
   );
   return { summary: worst.join(', '), findings };

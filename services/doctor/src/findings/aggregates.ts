@@ -1,7 +1,6 @@
 import { firstFew } from '@tandem/admin/text/words';
 import { MISFITS } from '@tandem/aggregates/forms';
 import type { Finding } from '@tandem/api/common';
-import { groupBy } from '@tandem/runtime/maps';
 
 import { type Facts, grew, listed, seriesOf } from './facts.ts';
 import { failing, warning } from './finding.ts';
@@ -16,7 +15,7 @@ export function aggregateFindings({ instances }: Facts): readonly Finding[] {
   const ofMisfits = Object.entries(MISFITS).flatMap(([reason, { problem, remedy }]) => {
     const own = raw.filter(({ labels }) => labels['reason'] === reason);
     return Array.from(
-      groupBy(own, ({ labels }) => labels['target'] ?? ''),
+      Map.groupBy(own, ({ labels }) => labels['target'] ?? ''),
       ([target, series]) => {
         const names = series.map(({ labels }) => labels['metric'] ?? '').sort();
         const named = firstFew(names.filter(Boolean), MAX_NAMED) + (names.includes('') ? ' and others' : '');

@@ -1,5 +1,4 @@
 // What is wrong with the instances, and what only a comparison of them shows.
-import { groupBy } from '@tandem/admin/group-by';
 import { hashMethod } from '@tandem/admin/status/config-hash';
 import type { Instance } from '@tandem/admin/status/instances';
 import type { Finding } from '@tandem/api/common';
@@ -39,12 +38,12 @@ function nameOf({ report }: Instance): string {
 export function oddlyConfigured(instances: readonly Instance[]): readonly Instance[] {
   const running = instances.filter(({ isSilent }) => !isSilent);
   // `tandem alerts` has a configuration of its own, and another version may hash the same file differently.
-  const kinds = groupBy(running, ({ report }) =>
+  const kinds = Map.groupBy(running, ({ report }) =>
     [report.services.join() === 'alerts', report.version, hashMethod(report.configHash)].join(),
   );
   return [...kinds.values()].flatMap((kind) => {
     const oldestFirst = kind.toSorted((a, b) => a.report.startedAtMs - b.report.startedAtMs);
-    const alike = [...groupBy(oldestFirst, ({ report }) => report.configHash).values()];
+    const alike = [...Map.groupBy(oldestFirst, ({ report }) => report.configHash).values()];
     return alike
       .sort((a, b) => b.length - a.length)
       .slice(1)

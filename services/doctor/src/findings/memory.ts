@@ -1,5 +1,4 @@
 import type { Finding } from '@tandem/api/common';
-import { groupBy } from '@tandem/runtime/maps';
 
 import { type Facts, listed, seriesOf } from './facts.ts';
 
@@ -8,7 +7,7 @@ type Labels = Readonly<Record<string, string>>;
 /** Names the rules, alerts and aggregated metrics that have given way to the memory budget, and tells of deaths in spite of it. */
 export function memoryFindings({ instances }: Facts): readonly Finding[] {
   const all = seriesOf(instances, 'tandem_memory_over_budget').map(({ labels }) => labels);
-  const byCause = groupBy(all, ({ kind, tenant, label }) => JSON.stringify([kind, tenant, label]));
+  const byCause = Map.groupBy(all, ({ kind, tenant, label }) => JSON.stringify([kind, tenant, label]));
   const hasDied = seriesOf(instances, 'tandem_memory_budget_halvings').some(({ value }) => value > 0);
   return [...Array.from(byCause.values(), overBudgetFinding), ...(hasDied ? [RAN_OUT] : [])];
 }

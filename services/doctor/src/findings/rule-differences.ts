@@ -1,4 +1,3 @@
-import { groupBy } from '@tandem/admin/group-by';
 import type { Instance } from '@tandem/admin/status/instances';
 import type { Finding } from '@tandem/api/common';
 import { unpackRules } from '@tandem/rollup/setup';
@@ -32,7 +31,7 @@ function twoThatDiffer(
   instances: readonly Instance[],
   metric: Parameters<typeof seriesOf>[1],
 ): readonly [Instance, Instance] | undefined {
-  const byHash = groupBy(seriesOf(instances, metric), ({ labels }) => labels['hash'] ?? '');
+  const byHash = Map.groupBy(seriesOf(instances, metric), ({ labels }) => labels['hash'] ?? '');
   // The threads of one process take over a reload one after the other.
   const [one, other] = new Set(Array.from(byHash.values(), ([first]) => first?.instance));
   return one === undefined || other === undefined ? undefined : [one, other];

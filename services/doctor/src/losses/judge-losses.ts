@@ -1,4 +1,3 @@
-import { groupBy } from '@tandem/admin/group-by';
 import type { Instances } from '@tandem/admin/status/instances';
 import type { Finding } from '@tandem/api/common';
 import { formatSeconds, plural } from '@tandem/api/format';
@@ -50,7 +49,7 @@ function findingOf({ what, agoMs, remedy, link }: Loss): Finding {
 
 function ledgerLosses({ ledger, nowMs }: LossEvidence): readonly Loss[] {
   return Array.from(
-    groupBy(ledger?.drops ?? [], ({ reason }) => reason),
+    Map.groupBy(ledger?.drops ?? [], ({ reason }) => reason),
     ([reason, drops]) => {
       const count = plural(
         sumOf(drops, ({ samples }) => samples),
@@ -91,7 +90,7 @@ function rejectLosses(evidence: LossEvidence): readonly Loss[] {
   const { rejects, nowMs } = evidence;
   const recent = recentRejects(evidence).filter((row) => !mayBeRepeat(row));
   return Array.from(
-    groupBy(recent, ({ by }) => by),
+    Map.groupBy(recent, ({ by }) => by),
     ([by, rows]) => {
       const target = rows[0]?.target ?? null;
       const isCounted = rejects?.isComplete === true && rows.every(({ samples }) => samples !== null);

@@ -14,7 +14,6 @@ import {
   headersOf,
 } from '@tandem/records';
 import { compress, decompressSnappy, encodeCompressed, type SeriesInput } from '@tandem/remote-write';
-import { groupBy } from '@tandem/runtime/maps';
 import { inTurn } from '@tandem/runtime/time';
 
 import type { AggregatesContext } from './context.ts';
@@ -107,7 +106,7 @@ export class Journal {
     this.#steps.push(step);
     if (closed.length === 0) return;
     const records: OutgoingRecord[] = [];
-    for (const [cluster, own] of groupBy(closed, (each) => each.cluster)) {
+    for (const [cluster, own] of Map.groupBy(closed, (each) => each.cluster)) {
       for (const series of inRecords(own)) records.push(...(await inTurn(() => this.#bodiesOf(cluster, series))));
     }
     records.push(this.#own(aggregatorStepsRecord.encode({ steps: this.#steps, checksum: checksumOf(closed) })));

@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { type LogRecord, partitionKey, type Position, type RecordReader } from '@tandem/log';
 import { HEADER, isAggregates, isBody } from '@tandem/records';
 import { Deadline, neverBack } from '@tandem/runtime/time';
@@ -64,8 +62,6 @@ export class Heads {
     this.#now = now;
     this.#steadyNow = neverBack(now);
     this.#signal = signal;
-    // All partitions are read at once, each with a deadline that listens to this signal.
-    setMaxListeners(Infinity, signal);
   }
 
   /** Returns the head that is furthest behind, or `undefined` if all partitions are silent or up to date. */

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { pass, samplesOfReject, scrape, sorted, useFakeClock } from '../queue/rig.ts';
 import { FAILED, type Sample } from '../queue/store.ts';
@@ -30,7 +30,7 @@ const scenario = fc.record({
 
 it('delivers every tenant in order and ends in one lane, whatever the refusals, delays and crashes', async () => {
   await fc.assert(
-    fc.asyncProperty(scenario, async ({ mayCrash, minShards, perRequest, delaysMs, commitMs, steps }) => {
+    fc.property(scenario, async ({ mayCrash, minShards, perRequest, delaysMs, commitMs, steps }) => {
       const queue_config = { min_shards: minShards, max_shards: 4, max_samples_per_send: perRequest };
       const rig = new TenantRig({ queue_config });
       const { store } = rig;

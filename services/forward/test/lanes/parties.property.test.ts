@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { outcomeOf } from '@tandem/remote-write/client';
 import { testRuns } from '@tandem/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { pass, Rig, samplesOfReject, scrape, sorted, useFakeClock } from '../queue/rig.ts';
 import type { Sample } from '../queue/store.ts';
@@ -31,7 +31,7 @@ const world = fc.record({
 
 it('has each sample at the store or in rejects, and delivers the healthy ones while others are refused', async () => {
   await fc.assert(
-    fc.asyncProperty(world, async ({ senders, refusedTenants, tenantStatus, seriesStatus, ...rest }) => {
+    fc.property(world, async ({ senders, refusedTenants, tenantStatus, seriesStatus, ...rest }) => {
       const rig = new Rig({ tenant_header: 'X-Scope-OrgID', queue_config: { max_shards: rest.maxShards } });
       const state = { isDown: false, knowsAll: false };
       const isRefused = (tenant = ''): boolean => Number(tenant) >= 3;

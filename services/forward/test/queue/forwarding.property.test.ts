@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import type { Protocol } from '@tandem/remote-write';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { pass, Rig, samplesOfReject, scrape, sorted, useFakeClock, V2 } from './rig.ts';
 import { FAILED, refusal, type Sample } from './store.ts';
@@ -33,7 +33,7 @@ const scenario = fc.record({
 
 it('stores every good sample and keeps every bad one, whatever the responses, delays and crashes', async () => {
   await fc.assert(
-    fc.asyncProperty(scenario, async ({ config, minShards, perRequest, targetLimit, answers, delaysMs, steps }) => {
+    fc.property(scenario, async ({ config, minShards, perRequest, targetLimit, answers, delaysMs, steps }) => {
       const queue_config = { min_shards: minShards, max_shards: MAX_SHARDS, max_samples_per_send: perRequest };
       const rig = new Rig({ ...config, queue_config });
       const { store } = rig;
@@ -103,7 +103,7 @@ const lifetime = fc.record({
 
 it('repeats no committed answer and loses nothing, however the settings change between crashes', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(lifetime, { minLength: 2, maxLength: 5 }), async (lifetimes) => {
+    fc.property(fc.array(lifetime, { minLength: 2, maxLength: 5 }), async (lifetimes) => {
       const written: Sample[] = [];
       const stored = new Set<string>();
       const committed = new Set<string>();

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import type { Protocol } from '@tandem/remote-write';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { THROTTLED } from '../lanes/tenant-rig.ts';
 import { pass, Rig, samplesOfReject, useFakeClock, V2 } from '../queue/rig.ts';
@@ -43,7 +43,7 @@ const lifetime = fc.record({
 
 it('gives each series to its tenant once and in order, whatever the throttling, delays and crashes', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(lifetime, { minLength: 2, maxLength: 5 }), async (lifetimes) => {
+    fc.property(fc.array(lifetime, { minLength: 2, maxLength: 5 }), async (lifetimes) => {
       const expected: string[] = [];
       let invalid = 0;
       const stored = new Set<string>();

@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
 import { anyCharacter } from '@tandem/testing/arbitraries';
 import avro from 'avsc';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { avroFormat } from '../../src/transport/kafka/avro-format.ts';
 import type { Format } from '../../src/transport/kafka/format.ts';
@@ -65,7 +65,7 @@ describe.each([
       for (const { key, partition } of records) expect(partition).toBe(partitionOf(key ?? Buffer.of(), 7));
     };
     const withoutPrototype = anySeries.filter(([labels]) => !Object.hasOwn(labels, '__proto__'));
-    await fc.assert(fc.asyncProperty(fc.array(withoutPrototype, { maxLength: 5 }), holds));
+    await fc.assert(fc.property(fc.array(withoutPrototype, { maxLength: 5 }), holds));
   });
 
   test('keeps earlier records whole while it writes many more', async () => {

@@ -1,6 +1,5 @@
 import type { RoleOf } from '@tandem/prometheus/series';
 import { type Group, type GroupKey, split, type Summary, targetRuns, unpairedSeries } from '@tandem/remote-write';
-import { groupBy } from '@tandem/runtime/maps';
 
 import type { Agent, AgentsByName, UnpairedName } from '../agents.ts';
 import type { IncomingRequest } from './request.ts';
@@ -101,7 +100,7 @@ export class UnpairedSeries {
       ? { ok: true, groups }
       : split(protocol, this.#data, { ...labels, ...layout, named, isByCluster: true });
     const unpaired = result.ok ? result.groups.filter(({ key }) => isUnpaired(key)) : [];
-    return (this.#byName = groupBy(unpaired, nameOf));
+    return (this.#byName = Map.groupBy(unpaired, nameOf));
   }
 }
 

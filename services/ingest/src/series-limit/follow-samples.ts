@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { lastRecordBefore, type LogRecord, type PartitionSource, type RecordReader } from '@tandem/log';
 import { TopicFollower } from '@tandem/log/follow';
 import type { Supervisor } from '@tandem/runtime/lifecycle';
@@ -44,7 +42,6 @@ export async function followSamples(following: Following): Promise<void> {
 async function readPast({ log, topic, clock, signal: stopping, apply }: Following): Promise<readonly number[]> {
   const done = new AbortController();
   const signal = AbortSignal.any([stopping, done.signal]);
-  setMaxListeners(Infinity, signal);
   const open = async (_: unknown, partition: number): Promise<Cursor> => {
     const { end } = await log.bounds(topic, partition);
     const records = recentRecords(log, { topic, partition, signal }, end);

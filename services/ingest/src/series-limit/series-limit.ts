@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import type { LogRecord, OutgoingRecord, RecordReader } from '@tandem/log';
 import { decodeSamplesHeaders, isBody, type SamplesHeaders } from '@tandem/records';
 import { inflate, type Selected, selectSeries, throwIfNoMemory } from '@tandem/remote-write';
@@ -68,7 +66,6 @@ export class SeriesLimit implements Component {
     this.#following = undefined;
     if (limited.length === 0) return;
     const stop = new AbortController();
-    setMaxListeners(Infinity, stop.signal);
     const { reader: log, supervisor, clock, settings: own } = this.#options;
     const following = { log, supervisor, clock, topic: own.topic, signal: stop.signal };
     const read = followSamples({ ...following, apply: (record, isPast) => this.#learn(record, isPast) });

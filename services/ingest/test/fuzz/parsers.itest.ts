@@ -1,19 +1,19 @@
 import { join } from 'node:path';
 
 import { expect, test } from '@jest/globals';
-import { runToEnd, testRuns, typeScriptArgs } from '@tandem/testing';
+import { runToEnd, testRuns } from '@tandem/testing';
 
 const RUNS = testRuns(60);
 /** Inputs of this size stay far below the caps, unless their cost grows with the square or multiplies. */
 const ROOM_BYTES = 400_000;
 
 test('no mutated input breaks a parser or a later stage, under caps on memory and time', async () => {
-  const main = typeScriptArgs(join(import.meta.dirname, 'main.ts'));
+  const main = join(import.meta.dirname, 'main.ts');
   const args = [
     '--max-old-space-size=192',
     '--no-warnings',
     '--conditions=@tandem/source',
-    ...main,
+    main,
     String(RUNS),
     String(ROOM_BYTES),
   ];

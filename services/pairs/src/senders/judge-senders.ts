@@ -1,4 +1,3 @@
-import { groupBy } from '@tandem/admin/group-by';
 import type { Instance } from '@tandem/admin/status/instances';
 import type { Finding } from '@tandem/api/common';
 import type { SampledSender } from '@tandem/ingest';
@@ -47,12 +46,12 @@ const MAX_FINDINGS = 5;
 export function judgeSenders(instances: readonly Instance[], mayHavePeer: MayHavePeer = () => false): SenderJudgement {
   const all = copiesOf(instances);
   const copies = all.filter(({ sender }) => !sender.isRelay);
-  const tenants = [...groupBy(copies, ({ sender }) => sender.tenant).values()];
+  const tenants = [...Map.groupBy(copies, ({ sender }) => sender.tenant).values()];
   const mistakes = [...loops(all), ...tenants.flatMap((own) => [...doubles(own, mayHavePeer), ...namesakes(own)])];
   const concerned = mistakes.flatMap(({ senders }) => senders);
   const explained = new Set(concerned.map(senderOf));
   const doubled = new Set(concerned.map(clusterOf));
-  const clusters = groupBy(
+  const clusters = Map.groupBy(
     copies.filter(({ sender }) => isPaired(sender)),
     ({ sender }) => clusterOf(sender),
   );
@@ -78,7 +77,7 @@ function senderOf({ tenant, cluster, replica }: SenderName): string {
 /** Many pairs usually have the same mistake, so one example stands for all with its remedy. */
 function summarise(mistakes: readonly Mistake[]): readonly Finding[] {
   const findings = mistakes.map(({ finding }) => finding).sort((a, b) => a.problem.localeCompare(b.problem));
-  const kinds = groupBy(findings, ({ remedy, paste = '' }) => remedy + paste);
+  const kinds = Map.groupBy(findings, ({ remedy, paste = '' }) => remedy + paste);
   return [...kinds.values()].slice(0, MAX_FINDINGS).flatMap((alike) => alike.slice(0, 1));
 }
 
@@ -89,7 +88,7 @@ function doubles(copies: readonly Copy[], mayHavePeer: MayHavePeer): readonly Mi
     finding: twinsFinding(one, hasPairs),
     senders: one.copies.map(({ sender }) => sender),
   }));
-  const unpaired = groupBy(
+  const unpaired = Map.groupBy(
     copies.filter(({ sender }) => !isPaired(sender)),
     ({ sender }) => senderOf(sender),
   );
@@ -116,7 +115,7 @@ function loops(all: readonly Copy[]): readonly Mistake[] {
 
 /** @param copies those of one cluster */
 function judgeReplicas(copies: readonly Copy[]): Pick<SampledCluster, 'shared' | 'unlike'> {
-  const replicas = groupBy(copies, ({ sender }) => sender.replica ?? '');
+  const replicas = Map.groupBy(copies, ({ sender }) => sender.replica ?? '');
   const named = (has: (own: readonly Copy[]) => boolean): string[] =>
     [...replicas].flatMap(([replica, own]) => (has(own) ? [replica] : [])).sort();
   return {

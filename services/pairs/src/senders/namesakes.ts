@@ -1,5 +1,4 @@
 // The Prometheus Operator gives the pairs of all Kubernetes clusters one name, and their replicas the same names too.
-import { groupBy } from '@tandem/admin/group-by';
 
 import { areConcurrent, type Copy, isPaired } from './copies.ts';
 
@@ -12,7 +11,7 @@ import { areConcurrent, type Copy, isPaired } from './copies.ts';
  */
 export function findNamesakes(copies: readonly Copy[]): readonly (readonly [Copy, Copy])[] {
   const ofOperator = copies.filter(({ sender }) => isPaired(sender) && sender.clusterLabel === 'prometheus');
-  return [...groupBy(ofOperator, ({ sender }) => sender.cluster ?? '').values()].flatMap((own) =>
+  return [...Map.groupBy(ofOperator, ({ sender }) => sender.cluster ?? '').values()].flatMap((own) =>
     own.every(({ site }) => site !== undefined) ? apartBy(own, ({ site }) => site) : withOtherTargets(own),
   );
 }
@@ -20,7 +19,7 @@ export function findNamesakes(copies: readonly Copy[]): readonly (readonly [Copy
 /** Behind a load balancer one server can look like two, so both replicas must show the same two sets of targets. */
 function withOtherTargets(copies: readonly Copy[]): readonly (readonly [Copy, Copy])[] {
   const apart = apartBy(copies, ({ sampledWith }) => sampledWith);
-  const byDivision = groupBy(apart, (two) => two.map(({ sampledWith }) => sampledWith).join(' '));
+  const byDivision = Map.groupBy(apart, (two) => two.map(({ sampledWith }) => sampledWith).join(' '));
   return [...byDivision.values()].filter((all) => new Set(all.map(([{ sender }]) => sender.replica)).size > 1).flat();
 }
 

@@ -1,5 +1,4 @@
 // Finds two senders of the same series that dedup does not take for a pair.
-import { groupBy } from '@tandem/admin/group-by';
 
 import { areConcurrent, comparable, type Copy, isPaired, isReplicaLike, isUp } from './copies.ts';
 
@@ -25,7 +24,7 @@ const LOCAL_TARGET = /^(?:localhost|127\.0\.0\.1|\[::1\]):(?:9\d{3}|8080|8429|88
 /** @param copies those of one tenant */
 export function findTwins(copies: readonly Copy[], mayHavePeer: MayHavePeer): readonly Twins[] {
   const candidates = new Map<string, Twins>();
-  for (const alike of groupBy(copies, ({ hash }) => String(hash)).values()) {
+  for (const alike of Map.groupBy(copies, ({ hash }) => String(hash)).values()) {
     for (const [at, one] of alike.entries()) {
       for (const other of alike.slice(at + 1)) {
         const labels = differingLabels(one, other);
@@ -37,7 +36,7 @@ export function findTwins(copies: readonly Copy[], mayHavePeer: MayHavePeer): re
     }
   }
   // The copies are grouped once, because a hundred clusters with the same targets make thousands of pairs to check.
-  const replicas = groupBy(
+  const replicas = Map.groupBy(
     copies.filter(({ sender }) => isPaired(sender)),
     ({ sender }) => sender.cluster ?? '',
   );
@@ -45,9 +44,9 @@ export function findTwins(copies: readonly Copy[], mayHavePeer: MayHavePeer): re
     isPaired(sender) &&
     (replicas.get(sender.cluster ?? '')?.some((other) => other.sender.replica !== sender.replica) === true ||
       mayHavePeer(sender));
-  const byLabels = groupBy([...candidates.values()], ({ labels }) => JSON.stringify(labels));
+  const byLabels = Map.groupBy([...candidates.values()], ({ labels }) => JSON.stringify(labels));
   return [...byLabels.values()].flatMap((alike) => {
-    const sides = groupBy(copies, (copy) => sideOf(copy, alike[0]?.labels ?? []));
+    const sides = Map.groupBy(copies, (copy) => sideOf(copy, alike[0]?.labels ?? []));
     return alike.filter((twins) => haveSameSeries(twins, sides, hasPeer));
   });
 }

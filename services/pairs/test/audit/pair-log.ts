@@ -1,4 +1,3 @@
-import { groupBy } from '@tandem/admin/group-by';
 import { createDedup, dedupTopics } from '@tandem/dedup';
 import { MemoryLeaseStore } from '@tandem/leases/memory';
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
@@ -115,7 +114,7 @@ export class PairLog extends SamplesLog {
 
   /** Appends the input, and as its output at once what `emit` returns for it. All of it counts as committed. */
   async write(sent: readonly Sent[], emit?: (one: Sent) => readonly Sent[]): Promise<this> {
-    const requests = groupBy(
+    const requests = Map.groupBy(
       sent.toSorted((a, b) => a.at - b.at),
       (one) => `${one.at} ${one.replica} ${this.#shardOf(one)}`,
     );
@@ -123,7 +122,7 @@ export class PairLog extends SamplesLog {
       const atMs = Math.round((request[0]?.at ?? 0) * 1000);
       const offset = await this.at(atMs, this.#record(request));
       const output = request.flatMap((one) => emit?.(one) ?? []);
-      for (const part of groupBy(output, ({ replica, isFill }) => `${replica} ${isFill}`).values())
+      for (const part of Map.groupBy(output, ({ replica, isFill }) => `${replica} ${isFill}`).values())
         await this.at(atMs, this.#record(part, offset));
     }
     if (emit !== undefined) await this.commit();

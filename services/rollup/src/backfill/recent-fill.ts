@@ -2,7 +2,6 @@ import { matcherText } from '@tandem/query-api';
 import { LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
 import { SPAN_MS, spanAt, UNSEALED_MS } from '@tandem/rules/parts';
 import { isLong, shortKeyOf, type Window } from '@tandem/rules/reads';
-import { groupBy } from '@tandem/runtime/maps';
 
 import { firstStageOf } from '../long-windows/first-parts.ts';
 import { FIRST_STAGE, PartIndex } from '../long-windows/part-index.ts';
@@ -106,7 +105,7 @@ export class RecentFill {
       await log.append(records);
     };
     const common = { log, topics: settings.topics, index: this.#index, ...placement, signal, commit };
-    for (const [partition, own] of groupBy(all, (series) => series.partition)) {
+    for (const [partition, own] of Map.groupBy(all, (series) => series.partition)) {
       const store = new PartStore({
         ...common,
         author: { stage, layout, partition, writer },

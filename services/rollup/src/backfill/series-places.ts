@@ -6,7 +6,7 @@ import { METRIC_NAME } from '@tandem/promql/syntax';
 import { HEADER, isWatermark } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 import { decodeName, type PartSeries, UNSEALED_MS } from '@tandem/rules/parts';
-import { entryOf, groupBy } from '@tandem/runtime/maps';
+import { entryOf } from '@tandem/runtime/maps';
 
 import { partitionOfSeries, type SeriesLayout } from '../long-windows/series-owner.ts';
 import { CLOCK_SKEW_MS, readBody } from '../records/read-body.ts';
@@ -53,7 +53,7 @@ export class SeriesPlaces {
 
   constructor(options: SeriesPlacesOptions) {
     this.#options = options;
-    this.#byMetric = groupBy(
+    this.#byMetric = Map.groupBy(
       options.selections,
       ({ matchers }) => matchers.find(({ name, type }) => name === METRIC_NAME && type === '=')?.value ?? '',
     );

@@ -2,7 +2,6 @@
 import type { Label, Matcher } from '@tandem/prometheus/series';
 import { labelValue } from '@tandem/promql';
 import { selectorText } from '@tandem/query-api';
-import { groupBy } from '@tandem/runtime/maps';
 
 /** One in this many series of the stream is kept as an example. */
 export const SERIES_PER_EXAMPLE = 128;
@@ -50,7 +49,7 @@ function halvesAt(examples: Examples, name: string, fromEnd: number): Halves {
   const characterOf = (labels: readonly Label[]): string => labelValue(labels, name).at(-1 - fromEnd) ?? '';
   const chosen = new Set<string>();
   let count = 0;
-  for (const [character, { length }] of groupBy(examples, characterOf)) {
+  for (const [character, { length }] of Map.groupBy(examples, characterOf)) {
     if (!/^\w$/u.test(character) || count + length > examples.length / 2) continue;
     chosen.add(character);
     count += length;

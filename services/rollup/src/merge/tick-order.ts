@@ -1,6 +1,5 @@
 import { hasLanePerCluster, nextTick, type PlannedGroup } from '@tandem/rules/groups';
 import { type Lane, timeOf } from '@tandem/rules/lanes';
-import { groupBy } from '@tandem/runtime/maps';
 
 import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
 import type { GroupState } from './group-state.ts';
@@ -20,7 +19,7 @@ export class TickOrder {
       ({ isPrimary, planned }) => isPrimary && planned.primary !== undefined && !hasLanePerCluster(planned),
     );
     this.#versions = versions;
-    this.#linked = groupBy(groups, ({ planned }) => planned.primary);
+    this.#linked = Map.groupBy(groups, ({ planned }) => planned.primary);
     const { replayedUntil } = versions;
     for (const group of groups) group.pending.turn = { replayedUntil, untilMs: (lane) => this.#limitOf(group, lane) };
   }

@@ -3,7 +3,6 @@ import { type FillRoom, NoRoomError } from '@tandem/rules/budget';
 import { LOOKBACK_MS } from '@tandem/rules/groups';
 import { sealedUntil, spanAt } from '@tandem/rules/parts';
 import type { RuleReads, Window } from '@tandem/rules/reads';
-import { groupBy } from '@tandem/runtime/maps';
 
 import { coverageOf } from '../long-windows/coverage.ts';
 import { type Gap, gapsOf } from '../long-windows/holes.ts';
@@ -43,7 +42,7 @@ export class HoleFiller {
       const logStarts = await readLogStarts(this.#options, fromStore !== undefined);
       const inLog = this.#gapsUntil(sealedMs).flatMap((gap) => this.#partInLog(gap, logStarts));
       // The holes of one selector are filled together, and fit or fail apart from those of others.
-      for (const gaps of groupBy(inLog, ({ window }) => JSON.stringify([window.stage, window.matchers])).values())
+      for (const gaps of Map.groupBy(inLog, ({ window }) => JSON.stringify([window.stage, window.matchers])).values())
         await this.#fromLog(gaps, fromStore !== undefined);
       if (fromStore !== undefined) await this.#fromStore(fromStore, sealedMs, logStarts);
     }

@@ -1,6 +1,5 @@
 // A cluster's rules wait only for its own partition (SPEC.md, "A source that stalls").
 import { groupNameOf, hasLanePerCluster, type PlannedGroup } from '@tandem/rules/groups';
-import { groupBy } from '@tandem/runtime/maps';
 
 import type { PendingEvaluations, Progress } from './pending-evaluations.ts';
 
@@ -54,7 +53,7 @@ function lateTicksOf<Each extends Group>(groups: readonly Each[], look: Look): r
     }),
   );
   if (ticks.length === 0) return [];
-  const versions = groupBy(groups, ({ planned }) => groupNameOf(planned.id));
+  const versions = Map.groupBy(groups, ({ planned }) => groupNameOf(planned.id));
   const longestMs = new Map<unknown, number>();
   return ticks
     .sort((a, b) => a.dueMs - b.dueMs)

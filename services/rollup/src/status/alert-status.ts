@@ -3,7 +3,6 @@ import { type NotifierSettings, recordOf, withTenant } from '@tandem/notifier';
 import { compareText } from '@tandem/prometheus/series';
 import { laneOfSnapshot } from '@tandem/rules/alerts';
 import { type Alert, type Snapshot, stateOf } from '@tandem/rules/snapshots';
-import { groupBy } from '@tandem/runtime/maps';
 
 import type { AlertReport, GroupReport, RuleReport } from './rules-report.ts';
 
@@ -21,7 +20,7 @@ interface AlertSource {
 /** Gives alerting rules their state. It is from the log and not from own partitions, so all instances agree. */
 export function withAlerts(groups: readonly GroupReport[], source: AlertSource): readonly GroupReport[] {
   const running = source.snapshots.filter(({ isFinal }) => !isFinal);
-  const byGroup = groupBy(running, ({ file, group }) => `${file};${group}`);
+  const byGroup = Map.groupBy(running, ({ file, group }) => `${file};${group}`);
   return groups.map((group) => {
     const { file, name } = group.storedAs ?? group;
     const snapshots = (byGroup.get(`${file};${name}`) ?? []).sort((a, b) =>

@@ -1,5 +1,4 @@
 import { fork } from 'node:child_process';
-import { setMaxListeners } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
 import { Refused } from '@tandem/admin/refused';
@@ -35,7 +34,6 @@ export async function runApart<Name extends keyof Tasks>(
   });
   const tooCostly = task.name === 'savings' ? COSTLY_SAVINGS : COSTLY_RULES;
   const done = new AbortController();
-  setMaxListeners(Infinity, done.signal);
   const serve = logServer(log, done.signal);
   // If the child has gone, the event `close` says so.
   const send = (message: object): void => void child.send(message, () => undefined);

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { setMaxListeners } from 'node:events';
 import { hostname } from 'node:os';
 
 import { defined } from '@tandem/admin/defined';
@@ -121,7 +120,6 @@ async function assembleOn(
   const { config, services, routePrefix = '', instance, version, logger, metrics } = options;
   const stopping = new AbortController();
   // Each open page and each reader of a topic listens to it.
-  setMaxListeners(Infinity, stopping.signal);
   const supervisor = new Supervisor({ logger: logger.child({ component: 'process' }), metrics });
   const reporter: Reporter = new Reporter({
     supervisor,

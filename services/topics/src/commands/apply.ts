@@ -1,6 +1,5 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import { defined } from '@tandem/admin/defined';
-import { groupBy } from '@tandem/admin/group-by';
 import { describeMismatches, formatValue } from '@tandem/admin/log/topic-problems';
 import type { Arguments } from '@tandem/admin/operation/parameters';
 import { formatSeconds, plural } from '@tandem/api/format';
@@ -103,7 +102,7 @@ async function lossesBy(
   config: TopicsConfig,
   topics: readonly TopicSettings[],
 ): Promise<readonly Loss[]> {
-  const removing = groupBy(changes.filter(removes), logicalName);
+  const removing = Map.groupBy(changes.filter(removes), logicalName);
   const losses: Loss[] = [];
   for (const consumer of await allConsumersOf(log, config)) {
     const settings = topics.find(({ name }) => name === consumer.topic);

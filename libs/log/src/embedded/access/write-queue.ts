@@ -171,7 +171,7 @@ function attempt(job: WriteJob<unknown>, transaction: Transaction): Outcome {
 }
 
 const DISK_FULL_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
-/** Node 20 has no name for EDQUOT. */
+/** Node has no name for EDQUOT. */
 const EDQUOT = -122;
 
 /** Converts the error of a file system call to a {@link LogError}. */

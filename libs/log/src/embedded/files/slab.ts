@@ -1,26 +1,23 @@
 const SLAB_BYTES = 262_144;
-/**
- * Values up to this size are kept separately, as in the Kafka driver. Retaining one then pins at most a chunk of
- * Node's 8 KiB buffer pool instead of a whole slab.
- */
+/** Values up to this size share a small chunk, so that retaining one does not pin a whole slab. */
 const SMALL_BYTES = 4096;
+const CHUNK_BYTES = 2 * SMALL_BYTES;
 /** Larger values get their own buffer, because they would waste the rest of a slab. */
 const LARGE_BYTES = SLAB_BYTES / 2;
 
-/**
- * Holds many values in one large buffer. Allocating a buffer per record costs more than reading it and fragments the
- * heap. A slab stays in memory while any value in it is referenced.
- */
-export class Slab {
+/** Hands out the parts of one buffer, and begins another when a part does not fit. */
+class Carver {
+  readonly #bytes: number;
   #buffer = Buffer.alloc(0);
   #at = 0;
 
-  /** Returns uninitialised room for a value. */
-  reserve(length: number): Buffer {
-    if (length <= SMALL_BYTES) return Buffer.allocUnsafe(length);
-    if (length > LARGE_BYTES) return Buffer.allocUnsafeSlow(length);
+  constructor(bytes: number) {
+    this.#bytes = bytes;
+  }
+
+  take(length: number): Buffer {
     if (this.#at + length > this.#buffer.length) {
-      this.#buffer = Buffer.allocUnsafeSlow(SLAB_BYTES);
+      this.#buffer = Buffer.allocUnsafeSlow(this.#bytes);
       this.#at = 0;
     }
     const from = this.#at;
@@ -29,7 +26,22 @@ export class Slab {
   }
 }
 
-/** Returns the buffers of values that were read into room from a slab, apart from Node's pool. */
+/**
+ * Holds many values in one large buffer. Allocating a buffer per record costs more than reading it and fragments the
+ * heap. A slab stays in memory while any value in it is referenced.
+ */
+export class Slab {
+  readonly #small = new Carver(CHUNK_BYTES);
+  readonly #usual = new Carver(SLAB_BYTES);
+
+  /** Returns uninitialised room for a value. */
+  reserve(length: number): Buffer {
+    if (length > LARGE_BYTES) return Buffer.allocUnsafeSlow(length);
+    return (length <= SMALL_BYTES ? this.#small : this.#usual).take(length);
+  }
+}
+
+/** Returns the buffers of values that were read into room from a slab, apart from the small ones. */
 export function buffersOf(values: readonly Uint8Array[]): readonly ArrayBufferLike[] {
   return [...new Set(values.flatMap(({ length, buffer }) => (length > SMALL_BYTES ? [buffer] : [])))];
 }

@@ -9,7 +9,6 @@ import { QUOTAS } from '../cluster/throttling.ts';
 import type { BatchCompression } from '../wire/codecs.ts';
 import { type BrokerConnection, ConnectionLostError } from '../wire/connection.ts';
 import { asLogError, BrokerError, isTransient } from '../wire/errors.ts';
-import { groupBy } from '../wire/group-by.ts';
 import { decodeProduceResponse, produceRequest } from '../wire/produce.ts';
 import { MAX_BATCH_BYTES, recordSizes } from '../wire/record-batch.ts';
 import { type Batch, type BatchAnswer, MAX_IN_FLIGHT, PartitionQueue } from './partition-queue.ts';
@@ -150,7 +149,7 @@ export class Appender implements RecordAppender {
     const now = performance.now();
     const leaderOf = ({ topic, partition }: PartitionQueue): number | undefined =>
       this.#cluster.knownLeader(topic, partition);
-    return groupBy(
+    return Map.groupBy(
       [...this.#ready].filter((queue) => queue.sendable(now, leaderOf(queue))),
       leaderOf,
     );

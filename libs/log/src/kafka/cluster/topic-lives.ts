@@ -1,5 +1,3 @@
-import { setMaxListeners } from 'node:events';
-
 import { LogError } from '../../log-error.ts';
 
 /** A topic from its creation to its deletion. Offsets mean nothing beyond it. */
@@ -40,7 +38,6 @@ export class TopicLives {
     if (id === undefined || id === known?.life.id) return 'same';
     if (id === known?.formerId && performance.now() - known.sinceMs < STALE_MS) return 'former';
     const ending = new AbortController();
-    setMaxListeners(Infinity, ending.signal);
     const life = { id, signal: ending.signal };
     this.#known.set(topic, { life, ending, formerId: known?.life.id, sinceMs: performance.now() });
     if (known === undefined) return 'new';

@@ -1,6 +1,5 @@
 import type { TopicPartition } from '../../assignment.ts';
 import { COLD, NO_SHARE, type MemberShare, type MemberStanding } from '../../handover.ts';
-import { groupBy } from '../wire/group-by.ts';
 import { ByteReader, int16, int32, text } from '../wire/primitives.ts';
 
 /**
@@ -68,7 +67,7 @@ export function decodeAssignment(bytes: Buffer): MemberShare {
 }
 
 function partitionLists(partitions: readonly TopicPartition[]): Buffer {
-  const byTopic = groupBy(partitions, (entry) => entry.topic);
+  const byTopic = Map.groupBy(partitions, (entry) => entry.topic);
   const lists = [...byTopic].map(([topic, list]) =>
     Buffer.concat([text(topic), int32(list.length), ...list.map(({ partition }) => int32(partition))]),
   );

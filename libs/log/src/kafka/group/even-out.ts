@@ -1,5 +1,4 @@
 import { partitionKey, type TopicPartition } from '../../assignment.ts';
-import { groupBy } from '../wire/group-by.ts';
 import type { PartitionLoads } from './partition-loads.ts';
 
 /** The ids of members, by `partitionKey`. */
@@ -26,7 +25,7 @@ export function evenOut(
     if (owner === undefined) return [];
     return [{ load: loads.get(key) ?? 0, previousOwner: previous.get(key), owner, ...source }];
   });
-  for (const ofTopic of groupBy(placements, ({ topic }) => topic).values()) swapUntilEven(ofTopic);
+  for (const ofTopic of Map.groupBy(placements, ({ topic }) => topic).values()) swapUntilEven(ofTopic);
   return new Map(placements.map((placement) => [partitionKey(placement), placement.owner]));
 }
 

@@ -4,7 +4,6 @@ import type { OutgoingRecord } from '../../record.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Turn } from '../cluster/connection-pool.ts';
 import { BrokerError, isTransient } from '../wire/errors.ts';
-import { groupBy } from '../wire/group-by.ts';
 import type { Producer } from '../wire/messages.ts';
 import { decodeProduceResponse, type PartitionBatch, produceRequest, type ProduceResult } from '../wire/produce.ts';
 import { encodeBatch, MAX_BATCH_BYTES, recordBytes } from '../wire/record-batch.ts';
@@ -37,7 +36,7 @@ export class TransactionOutputs {
   }
 
   async write(outputs: readonly OutgoingRecord[], turn: Turn): Promise<void> {
-    const queues = [...groupBy(outputs, partitionKey).values()].map(splitBatches);
+    const queues = [...Map.groupBy(outputs, partitionKey).values()].map(splitBatches);
     for (let round = 0; queues.some((batches) => round < batches.length); round++) {
       const batches = queues.flatMap((queue) => queue.slice(round, round + 1));
       await this.#writeRound(batches, turn);
@@ -78,7 +77,7 @@ export class TransactionOutputs {
     const routed = await Promise.all(
       batches.map(async (batch) => ({ ...batch, leader: await this.#cluster.leader(batch.topic, batch.partition) })),
     );
-    const requests = [...groupBy(routed, (entry) => entry.leader)].map(async ([leader, entries]) => {
+    const requests = [...Map.groupBy(routed, (entry) => entry.leader)].map(async ([leader, entries]) => {
       const request = produceRequest(entries, this.#options);
       return decodeProduceResponse(await this.#cluster.outputs.use(leader, (broker) => broker.send(request), turn));
     });

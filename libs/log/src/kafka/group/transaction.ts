@@ -8,7 +8,6 @@ import type { Turn } from '../cluster/connection-pool.ts';
 import { QUOTAS } from '../cluster/throttling.ts';
 import { type BrokerConnection, NotSentError } from '../wire/connection.ts';
 import { BrokerError, expectOk, isFailedLogin } from '../wire/errors.ts';
-import { groupBy } from '../wire/group-by.ts';
 import { initProducer } from '../wire/init-producer.ts';
 import type { Producer } from '../wire/messages.ts';
 import { retry } from '../wire/retry.ts';
@@ -189,7 +188,7 @@ export class TransactionalProducer {
   }
 
   async #addPartitions(outputs: readonly OutgoingRecord[]): Promise<void> {
-    const topics = [...groupBy(outputs, (entry) => entry.topic)].map(([topic, records]) => ({
+    const topics = [...Map.groupBy(outputs, (entry) => entry.topic)].map(([topic, records]) => ({
       topic,
       partitions: [...new Set(records.map(({ partition }) => partition))],
     }));

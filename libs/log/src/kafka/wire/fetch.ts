@@ -1,5 +1,4 @@
 import type { EncodedRequest } from './connection.ts';
-import { groupBy } from './group-by.ts';
 import { ByteReader, int32, int64, text } from './primitives.ts';
 import type { AbortedTransaction } from './record-batch.ts';
 
@@ -44,7 +43,7 @@ const NOTHING_FORGOTTEN = int32(0);
 
 /** Encodes a read-committed Fetch without a fetch session. The response is as small as the largest partition's. */
 export function fetchRequest({ partitions, maxWaitMs, rack }: FetchFields): EncodedRequest {
-  const byTopic = groupBy(partitions, ({ topic }) => topic);
+  const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
   const maxBytes = Math.max(...partitions.map((entry) => entry.maxBytes));
   const parts = [NO_REPLICA, int32(maxWaitMs), MIN_BYTES, int32(maxBytes), READ_COMMITTED, NO_SESSION];
   parts.push(int32(byTopic.size));

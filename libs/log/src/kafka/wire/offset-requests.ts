@@ -1,7 +1,6 @@
 import { partitionKey, type TopicPartition } from '../../assignment.ts';
 import type { BrokerConnection, EncodedRequest } from './connection.ts';
 import { BrokerError, expectOk } from './errors.ts';
-import { groupBy } from './group-by.ts';
 import { ByteReader, compactText, int32, int64, NO_TAGS, skipTags, text } from './primitives.ts';
 
 export interface ListOffsetsFields {
@@ -45,7 +44,7 @@ export async function listOffsets(
 ): Promise<FoundOffsets> {
   const version = broker.version('ListOffsets', LIST_OFFSETS_VERSION);
   const distinct = new Map(lookups.map((lookup) => [partitionKey(lookup), lookup]));
-  const byTopic = groupBy([...distinct.values()], ({ topic }) => topic);
+  const byTopic = Map.groupBy([...distinct.values()], ({ topic }) => topic);
   const body = [int32(NO_REPLICA), READ_UNCOMMITTED, int32(byTopic.size)];
   for (const [topic, entries] of byTopic) {
     body.push(text(topic), int32(entries.length));

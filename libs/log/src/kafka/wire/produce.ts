@@ -1,5 +1,4 @@
 import type { EncodedRequest } from './connection.ts';
-import { groupBy } from './group-by.ts';
 import { ByteReader } from './primitives.ts';
 
 export interface PartitionBatch {
@@ -26,7 +25,7 @@ export function produceRequest(
   batches: readonly PartitionBatch[],
   options: { readonly transactionalId: string | null; readonly timeoutMs: number },
 ): EncodedRequest {
-  const byTopic = groupBy(batches, (entry) => entry.topic);
+  const byTopic = Map.groupBy(batches, (entry) => entry.topic);
   const body: Uint8Array[] = [requestHead(byTopic.size, options)];
   for (const [topic, topicBatches] of byTopic) {
     body.push(topicHead(topic, topicBatches.length));

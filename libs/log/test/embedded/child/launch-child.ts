@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 
-import { launch, type LaunchedProcess, typeScriptArgs } from '@tandem/testing';
+import { launch, type LaunchedProcess } from '@tandem/testing';
 
 /** Returns the Node arguments that run a child command on a data directory. */
 export function childArgs(path: string, ...command: string[]): string[] {
-  return [...typeScriptArgs(join(import.meta.dirname, 'main.ts')), path, ...command];
+  return [join(import.meta.dirname, 'main.ts'), path, ...command];
 }
 
 /** Starts a child process on a data directory. See main.ts for the commands. */

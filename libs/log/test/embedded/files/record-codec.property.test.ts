@@ -10,8 +10,8 @@ const headers = fc.dictionary(text, text, { maxKeys: 5 });
 const plain = (data: Uint8Array | null): number[] | null => (data === null ? null : [...data]);
 
 describe('a stored record', () => {
-  test('round-trips its key, value, headers and timestamp', () => {
-    fc.assert(
+  test('round-trips its key, value, headers and timestamp', async () => {
+    await fc.assert(
       fc.property(bytes, bytes, headers, fc.nat(2 ** 47), (key, value, given, timeMs) => {
         const stored = Buffer.concat([encodeHead({ key, value, headers: given }), value ?? Buffer.alloc(0)]);
         const read = decodeRecord(stored, 7, timeMs);
@@ -22,8 +22,8 @@ describe('a stored record', () => {
     );
   });
 
-  test('is rejected if truncated', () => {
-    fc.assert(
+  test('is rejected if truncated', async () => {
+    await fc.assert(
       fc.property(bytes, headers, fc.nat(400), (key, given, cut) => {
         const stored = encodeHead({ key, value: null, headers: given });
         const short = stored.subarray(0, Math.max(1, stored.length - 1 - cut));

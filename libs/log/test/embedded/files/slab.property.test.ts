@@ -5,8 +5,8 @@ import { Slab } from '../../../src/embedded/files/slab.ts';
 
 const lengths = fc.array(fc.oneof(fc.nat(5000), fc.nat(300_000)), { maxLength: 30 });
 
-test('values never share bytes, and a small one pins no slab', () => {
-  fc.assert(
+test('values never share bytes, and a small one pins no slab', async () => {
+  await fc.assert(
     fc.property(lengths, (sizes) => {
       const slab = new Slab();
       const values = sizes.map((size, i) => slab.reserve(size).fill(i));

@@ -151,8 +151,8 @@ describe('a damaged file', () => {
 
   const place = fc.nat({ max: 2 ** 30 });
 
-  test('that is cut gives only right rows, and a report if any are missing', () => {
-    fc.assert(
+  test('that is cut gives only right rows, and a report if any are missing', async () => {
+    await fc.assert(
       fc.property(fc.noBias(place), (at) => {
         const { missing, wrong, isDamaged } = readAfter((bytes) => bytes.subarray(0, at % bytes.length));
         expect({ wrong, isSilent: missing > 0 && !isDamaged }).toEqual({ wrong: 0, isSilent: false });
@@ -162,9 +162,9 @@ describe('a damaged file', () => {
   });
 
   // Without checksums, a change within a key or value cannot be seen.
-  test('with a flipped bit loses at most the rows of one page, and reports that', () => {
+  test('with a flipped bit loses at most the rows of one page, and reports that', async () => {
     const inPage = fc.oneof(fc.nat(40), fc.nat(PAGE_BYTES - 1));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.noBias(place), inPage, fc.nat(7), (page, byte, bit) => {
         const at = (page * PAGE_BYTES + byte) % whole.length;
         const { missing, wrong, isDamaged } = readAfter((bytes) =>
@@ -177,8 +177,8 @@ describe('a damaged file', () => {
     );
   });
 
-  test('with a zeroed range reports any rows that are missing', () => {
-    fc.assert(
+  test('with a zeroed range reports any rows that are missing', async () => {
+    await fc.assert(
       fc.property(fc.noBias(place), fc.nat(5 * PAGE_BYTES), (at, length) => {
         const from = at % whole.length;
         const { missing, wrong, isDamaged } = readAfter((bytes) =>

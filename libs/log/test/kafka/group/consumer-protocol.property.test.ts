@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { partitionKey, type TopicPartition } from '../../../src/assignment.ts';
 import { COLD } from '../../../src/handover.ts';
@@ -17,8 +17,8 @@ const partitions = fc.array(fc.record({ topic, partition: fc.nat(100_000) }), { 
 const keysOf = (all: readonly TopicPartition[]): string[] => all.map(partitionKey).sort();
 
 describe('the consumer protocol', () => {
-  test('round-trips subscriptions', () => {
-    fc.assert(
+  test('round-trips subscriptions', async () => {
+    await fc.assert(
       fc.property(fc.array(topic, { maxLength: 5 }), partitions, partitions, (topics, owned, expected) => {
         const standing = { role: 'leaving', expected, warm: expected.slice(1) } as const;
         const read = decodeSubscription(encodeSubscription({ topics, owned, standing }));
@@ -52,8 +52,8 @@ describe('the consumer protocol', () => {
     expect(decodeAssignment(assignment)).toEqual({ assigned: owned, upcoming: [], hasHeir: false });
   });
 
-  test('round-trips assignments', () => {
-    fc.assert(
+  test('round-trips assignments', async () => {
+    await fc.assert(
       fc.property(partitions, partitions, fc.boolean(), (assigned, upcoming, hasHeir) => {
         const read = decodeAssignment(encodeAssignment({ assigned, upcoming, hasHeir }));
         expect([keysOf(read.assigned), keysOf(read.upcoming), read.hasHeir]).toEqual([

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { partitionKey, type TopicPartition } from '../../../src/assignment.ts';
 import { assignPartitions, type GroupMember } from '../../../src/kafka/group/sticky-assignor.ts';
@@ -21,8 +21,8 @@ const groups = fc.record({
 });
 
 describe('the sticky assignor', () => {
-  test('assigns every partition once, with shares that differ by at most one', () => {
-    fc.assert(
+  test('assigns every partition once, with shares that differ by at most one', async () => {
+    await fc.assert(
       fc.property(groups, ({ partitions, owned }) => {
         const group = members(owned.length, (i) => (owned[i] ?? []).map((partition) => ({ topic: TOPIC, partition })));
         const shares = [...assignPartitions(group, partitionsOf(partitions)).values()];
@@ -34,8 +34,8 @@ describe('the sticky assignor', () => {
     );
   });
 
-  test('leaves its own assignment unchanged', () => {
-    fc.assert(
+  test('leaves its own assignment unchanged', async () => {
+    await fc.assert(
       fc.property(fc.nat(40), fc.integer({ min: 1, max: 8 }), (count, size) => {
         const first = assignPartitions(members(size), partitionsOf(count));
         const again = assignPartitions(
@@ -48,8 +48,8 @@ describe('the sticky assignor', () => {
     );
   });
 
-  test('does not move the first partition when members join', () => {
-    fc.assert(
+  test('does not move the first partition when members join', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 40 }), fc.integer({ min: 1, max: 8 }), fc.nat(7), (count, size, holder) => {
         const all = partitionsOf(count).reverse();
         const group = members(size, (i) => (i === holder % size ? all : []));
@@ -116,9 +116,9 @@ describe('with partitions of different loads', () => {
     expect(busiestOf(shares, loads)).toBe(busiest);
   });
 
-  test('no more partitions move, and the busiest member has no more, than if the loads were unknown', () => {
+  test('no more partitions move, and the busiest member has no more, than if the loads were unknown', async () => {
     const size = fc.integer({ min: 1, max: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(1000), { minLength: 1, maxLength: 24 }), size, size, (loads, first, second) => {
         const unknown = loads.map(() => 0);
         const before = rebalanced(new Map(), first, unknown);

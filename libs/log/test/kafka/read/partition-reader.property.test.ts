@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { chunkBySize } from '../../../src/kafka/read/partition-reader.ts';
 
 describe('chunkBySize', () => {
-  test('preserves order and exceeds the limit only for a single large record', () => {
-    fc.assert(
+  test('preserves order and exceeds the limit only for a single large record', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(300)), fc.integer({ min: 1, max: 500 }), (sizes, maxBytes) => {
         const records = sizes.map((size, offset) => ({
           offset,

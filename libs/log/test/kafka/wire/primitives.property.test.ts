@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { ByteReader, varintSize, writeVarint } from '../../../src/kafka/wire/primitives.ts';
 
 describe('varints', () => {
-  test('round-trip with the predicted size', () => {
-    fc.assert(
+  test('round-trip with the predicted size', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -(2 ** 51), max: 2 ** 51 }), (value) => {
         const bytes = Buffer.alloc(10);
         const end = writeVarint(bytes, 0, value);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   BATCH,
@@ -49,8 +49,8 @@ describe('record batches', () => {
     expect(Object.entries(read?.headers ?? {})).toEqual(Object.entries(named));
   });
 
-  test('round-trip records with consecutive offsets', () => {
-    fc.assert(
+  test('round-trip records with consecutive offsets', async () => {
+    await fc.assert(
       fc.property(records, fc.nat(1_000_000), (input, base) => {
         const { records: output, nextOffset } = decodeBatches(at(encodeBatch(input, ORIGIN), base), base, []);
         expect(nextOffset).toBe(base + input.length);
@@ -63,8 +63,8 @@ describe('record batches', () => {
     );
   });
 
-  test('never exceed their estimated size', () => {
-    fc.assert(
+  test('never exceed their estimated size', async () => {
+    await fc.assert(
       fc.property(records, (input) => {
         const bound = input.reduce<number>((sum, one) => sum + recordBytes(one), BATCH.records);
         expect(encodeBatch(input, ORIGIN).length).toBeLessThanOrEqual(bound);
@@ -72,13 +72,13 @@ describe('record batches', () => {
     );
   });
 
-  test('decode up to the last complete batch when truncated', () => {
+  test('decode up to the last complete batch when truncated', async () => {
     const run = Buffer.concat([
       at(encodeBatch([{ key: null, value: Buffer.from('a') }], ORIGIN), 5),
       transactional('8', 6, 3),
     ]);
     const first = encodeBatch([{ key: null, value: Buffer.from('a') }], ORIGIN).length;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(run.length), (length) => {
         const { records: seen, nextOffset } = decodeBatches(run.subarray(0, length), 5, []);
         const whole = length === run.length ? 9 : length >= first ? 6 : undefined;

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { askPromtool, digest, promtool3, type PromtoolQuestion } from '@tandem/testing';
 import { peerAnswers } from '@tandem/testing/suites';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import {
   add,
@@ -127,8 +127,9 @@ async function evaluateAll({ expressions, ...data }: PromtoolQuestion): Promise<
   return answers;
 }
 
+const gauges = await fc.sample(randomSeries(MINUTES), { numRuns: CASES, seed: SEED });
+
 describe('native histograms match promtool', () => {
-  const gauges = fc.sample(randomSeries(MINUTES), { numRuns: CASES, seed: SEED });
   const counters = gauges.map(counterOf);
   let answers: ReadonlyMap<string, string>;
 
@@ -158,12 +159,13 @@ describe('native histograms match promtool', () => {
 describe('classic buckets match promtool', () => {
   const counts = fc.array(fc.nat(9), { minLength: 5, maxLength: 5 });
   const bounds = fc.constantFrom([-1, 0, 1, 2.5, Infinity], [0.1, 1, 2, 8, Infinity], [-3, -2, -1, 0, Infinity]);
-  const cases = fc.sample(fc.tuple(bounds, counts), { numRuns: CASES, seed: SEED }).map(([uppers, observed]) => {
-    // Some counts decrease, as happens when buckets are not scraped together.
-    return uppers.map((upperBound, position) => ({ upperBound, count: position * 4 + (observed[position] ?? 0) }));
-  });
 
   test('quantiles and fractions', async () => {
+    const drawn = await fc.sample(fc.tuple(bounds, counts), { numRuns: CASES, seed: SEED });
+    const cases = drawn.map(([uppers, observed]) => {
+      // Some counts decrease, as happens when buckets are not scraped together.
+      return uppers.map((upperBound, position) => ({ upperBound, count: position * 4 + (observed[position] ?? 0) }));
+    });
     const series = Object.fromEntries(
       cases.flatMap((buckets, name) =>
         buckets.map(({ upperBound, count }) => {

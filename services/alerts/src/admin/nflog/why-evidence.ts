@@ -1,4 +1,3 @@
-import { groupBy } from '@tandem/admin/group-by';
 import { readTopic } from '@tandem/admin/read-topic';
 import { type LabelSet, type Matcher, matchesAll } from '@tandem/alertmanager';
 import { LogError, type LogRecord, type RecordReader } from '@tandem/log';
@@ -66,7 +65,7 @@ export async function findWhy(
     cluster,
     limit,
   });
-  const targets = [...groupBy(result.decisions, receiverKey).values()].flatMap((decisions) =>
+  const targets = [...Map.groupBy(result.decisions, receiverKey).values()].flatMap((decisions) =>
     groupByTarget(decisions).map((group) => targetWhy(group, query)),
   );
   if (targets.length > 0) return { targets, active, alerts: [], unreadable: result.unreadable, cut: result.cut };
@@ -87,7 +86,7 @@ function receiverKey({ cluster, groupKey, receiver }: NotificationDecision): str
 /** Groups a receiver's decisions by integration. Decisions for the whole receiver appear in every group. */
 function groupByTarget(decisions: readonly NotificationDecision[]): readonly (readonly NotificationDecision[])[] {
   const receiverWide = decisions.filter(({ integration }) => integration === null);
-  const byTarget = groupBy(
+  const byTarget = Map.groupBy(
     decisions.filter(({ integration }) => integration !== null),
     targetOf,
   );
@@ -97,7 +96,7 @@ function groupByTarget(decisions: readonly NotificationDecision[]): readonly (re
 
 function targetWhy(decisions: readonly NotificationDecision[], { timeMs, windowMs }: WhyQuery): TargetWhy {
   const until = decisions.filter(({ decidedAtMs }) => decidedAtMs <= timeMs);
-  const byInstance = groupBy(until, ({ instance }) => instance);
+  const byInstance = Map.groupBy(until, ({ instance }) => instance);
   const before = [...byInstance.values()].flatMap((group) => group.at(-1) ?? []);
   const newest = decisions.find(({ decidedAtMs }) => decidedAtMs > timeMs) ?? decisions.at(-1);
   const named = decisions.find(({ integration }) => integration !== null) ?? newest;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { previewReceiver } from '../../../src/receivers/index.ts';
 import { configOf, flushedAlert, notification, RENDER_CONTEXT } from '../fixtures.ts';
@@ -39,8 +39,8 @@ describe.each(Object.entries(PARSERS))("Telegram's default message in %s", (mode
     expect(parse(message.text)).toBe(mode === 'Markdown' ? plain.replaceAll('[full]', 'full') : plain);
   });
 
-  it('is valid whatever the labels and annotations hold', () => {
-    fc.assert(
+  it('is valid whatever the labels and annotations hold', async () => {
+    await fc.assert(
       fc.property(text, text, text, (value, before, after) => {
         for (const note of [before, before + value + after, value]) {
           const message = render({ parse_mode: mode }, value, note);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { failure, type Outcome, success } from '@tandem/alertmanager';
 import type { AnyValue } from '@tandem/go/yaml';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import { formatMessageJson } from '../../../src/receivers/common/json-body.ts';
 import { Renderer } from '../../../src/receivers/common/renderer.ts';
@@ -42,7 +42,7 @@ describe('a custom payload', () => {
     expect(sent(written)).toBe(json);
   });
 
-  it('is always either valid JSON or rejected', () => {
+  it('is always either valid JSON or rejected', async () => {
     const { value } = fc.letrec<{ value: AnyValue }>((tie) => ({
       value: fc.oneof(
         { maxDepth: 3 },
@@ -55,7 +55,7 @@ describe('a custom payload', () => {
         fc.array(fc.tuple(fc.string(), tie('value')), { maxLength: 3 }).map((pairs) => new Map(pairs)),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(value, (payload) => {
         const outcome = customPayload(payload);
         if (outcome.ok) JSON.parse(outcome.value);

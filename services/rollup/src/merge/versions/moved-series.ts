@@ -3,7 +3,6 @@ import type { Label } from '@tandem/prometheus/series';
 import { labelValue } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { isFor, isRecordedAs, lastEvaluation, LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
-import { groupBy } from '@tandem/runtime/maps';
 
 /** A series whose group has been removed. */
 interface Leaving {
@@ -21,7 +20,7 @@ interface Leaving {
  */
 export function endTimesAmong(groups: readonly PlannedGroup[]): (series: Leaving) => number {
   const all = groups.flatMap(({ group, rules }) => rules.map(({ rule }) => ({ group, rule })));
-  const byMetric = groupBy(all, ({ rule }) => rule.record);
+  const byMetric = Map.groupBy(all, ({ rule }) => rule.record);
   return ({ tenant, labels, dueMs, intervalMs }) => {
     const times = (byMetric.get(labelValue(labels, METRIC_NAME)) ?? [])
       .filter(({ group, rule }) => isFor(group, tenant) && isRecordedAs(rule, labels))

@@ -4,7 +4,7 @@ import { METRIC_NAME } from '@tandem/promql/syntax';
 import { isFor, isRecordedAs, lastEvaluation, type PlannedGroup, type PlannedRule } from '@tandem/rules/groups';
 import { type Lane, type Position, recordedTimeOf, tenantOf } from '@tandem/rules/lanes';
 import type { LaneOutcome } from '@tandem/rules/merge';
-import { entryOf, groupBy } from '@tandem/runtime/maps';
+import { entryOf } from '@tandem/runtime/maps';
 
 import type { Recorded } from '../../records/rollups.ts';
 import type { GroupState } from '../group-state.ts';
@@ -79,7 +79,9 @@ export function* retireSeries(
       .continueLane(lane, running, isRecorded)
       .filter((labels) => !continuedKeys.has(seriesKey(labels)) && !successor.group.inherits(labels))
       .filter((labels) => !moved.some(({ rule }) => isRecordedAs(rule, labels)));
-    const byEnd = groupBy(stale.filter(mayContinue), (labels) => endOf({ tenant, labels, dueMs: timeMs, intervalMs }));
+    const byEnd = Map.groupBy(stale.filter(mayContinue), (labels) =>
+      endOf({ tenant, labels, dueMs: timeMs, intervalMs }),
+    );
     for (const [ownMs, ended] of byEnd) yield [lane, { tenant, timeMs: ownMs - 1, elements: [], ended }];
     yield [lane, { tenant, timeMs, elements: [], ended: stale.filter((labels) => !mayContinue(labels)) }];
   }

@@ -1,7 +1,6 @@
 // After a restart with changed rules, only `rollups` knows the series of a group's old version.
 import { groupNameOf, lastEvaluation, type PlannedGroup } from '@tandem/rules/groups';
 import { type Lane, type Position, recordedTimeOf } from '@tandem/rules/lanes';
-import { groupBy } from '@tandem/runtime/maps';
 
 import type { LogAccess } from '../../settings.ts';
 import { laneOfResult } from '../last-recorded.ts';
@@ -23,7 +22,7 @@ export async function readUnknownVersion(access: LogAccess, tick: FirstTick): Pr
   if (old.size === 0) return undefined;
   const { series } = await readVisible(access, partition, old);
   const stored = series.filter(({ isWithheld }) => !isWithheld);
-  const byLane = groupBy(stored, ({ tenant, labels }) => laneOfResult(planned, tenant, labels));
+  const byLane = Map.groupBy(stored, ({ tenant, labels }) => laneOfResult(planned, tenant, labels));
   const lanes = Array.from(byLane, ([lane, own]) => ({ lane, ended: own.map(({ labels }) => labels) }));
   const endOf = (lane: Lane): number => {
     const recordedMs = Array.from(old.values(), (position) => recordedTimeOf(planned.laneScheme.adopt(position), lane));

@@ -1,5 +1,4 @@
 // The entry of the thread that evaluates rules.
-import { setMaxListeners } from 'node:events';
 
 import { ActiveRules, createRollup, type RollupService, type SeriesLayout, type Store } from '@tandem/rollup';
 import type { RollupRules } from '@tandem/rule-sources';
@@ -12,9 +11,6 @@ import { planSource } from './plan-source.ts';
 import type { RollupHost, RollupWorker, RuleSource } from './rollup-thread.ts';
 import { borrowLog } from '../threads/shared-log.ts';
 import { BorrowedMetrics, borrowLogger } from '../threads/shared-telemetry.ts';
-
-// Rollup's readers of all partitions listen to one abort signal. Node 20 warns of a leak beyond ten listeners.
-setMaxListeners(Infinity);
 
 const bridge = joinMainThread<RollupHost>();
 const metrics = new BorrowedMetrics(bridge);

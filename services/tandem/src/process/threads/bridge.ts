@@ -1,4 +1,4 @@
-import type { MessagePort } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 
 import { LogError, type LogErrorReason } from '@tandem/log';
 import { type ErrorCode, TandemError } from '@tandem/runtime/errors';
@@ -28,7 +28,7 @@ export interface Moved {
 
 /** Lets two threads call each other. Calls and answers arrive in the order in which they were sent. */
 export class Bridge<Remote extends Methods<Remote>> {
-  readonly #port: Pick<MessagePort, 'postMessage'>;
+  readonly #port: Pick<Worker, 'postMessage'>;
   readonly #methods = new Map<string, (...args: never[]) => unknown>();
   readonly #waiting = new Map<number, { resolve(result: unknown): void; reject(error: Error): void }>();
   #nextId = 0;
@@ -36,9 +36,7 @@ export class Bridge<Remote extends Methods<Remote>> {
   /** It runs before each message is sent. */
   beforeSend = (): void => undefined;
 
-  constructor(
-    port: Pick<MessagePort, 'postMessage'> & { on(event: 'message', take: (message: Message) => void): void },
-  ) {
+  constructor(port: Pick<Worker, 'postMessage'> & { on(event: 'message', take: (message: Message) => void): void }) {
     this.#port = port;
     port.on('message', (message) => void this.#take(message));
   }

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 
 import { cgroupFolders, readCgroupFile, type ReadCgroupFile } from '@tandem/runtime/memory';
 
-/** Returns the cores that this process may use. Node 20 knows which ones it may run on, but not a container's limit. */
+/** Returns the cores that this process may use, within the limits of its cgroup and of all those above it. */
 export function usableCores(read: ReadCgroupFile = readCgroupFile, available = availableParallelism()): number {
   const limits = cgroupFolders('cpu', read).map(({ version, path }) =>
     version === 2

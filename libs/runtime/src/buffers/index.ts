@@ -1,0 +1,2 @@
+export { freeBuffers } from './free-buffers.ts';
+export { useSmallBufferPool } from './small-pool.ts';
