@@ -14,7 +14,7 @@ export function namedFiles({ ca, server, client }: Certificates): Readonly<Recor
     'a.key': server.key,
     'authority.crt': ca,
     'other.key': client.key,
-    'ed25519.key': generateKeyPairSync('ed25519').privateKey.export(pem).toString(),
+    'ed25519.key': generateKeyPairSync('ed25519').privateKey.export(pem),
     'cut.crt': server.cert.slice(0, 200),
     'empty.pem': '',
     'words.pem': 'no certificate\n',

@@ -48,7 +48,9 @@ export class Listener {
       this.#open.set(socket, undefined);
       socket.once('close', () => this.#open.delete(socket));
     });
-    this.#server.on('clientError', (error: NodeJS.ErrnoException, socket) => this.#answerClientError(error, socket));
+    this.#server.on('clientError', (error: NodeJS.ErrnoException, socket: Duplex) =>
+      this.#answerClientError(error, socket),
+    );
     this.#handshakes = 'setSecureContext' in this.#server ? new Handshakes(this.#server) : undefined;
     const serve = (expectsContinue: boolean) => (incoming: IncomingMessage, outgoing: ServerResponse) => {
       this.#open.set(incoming.socket, outgoing);

@@ -23,7 +23,7 @@ const root = tempDir('secret-files');
 const newFolder = (): string => mkdtempSync(join(root.path, 'case-'));
 const first = await createCertificates(newFolder());
 const second = await createCertificates(newFolder());
-const OTHER_KIND_OF_KEY = String(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }));
+const OTHER_KIND_OF_KEY = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' });
 
 let folder: string;
 beforeEach(() => {
