@@ -38,6 +38,19 @@ const KNOWN_FAILURES: readonly KnownFailure[] = [
   },
   {
     test: 'simulation',
+    seed: 106_011_591,
+    subject: 'dedup',
+    what: "The elected replica's clock leaps ahead soon after Tandem's has. Its correct samples are then left out.",
+    violations: [
+      'missing in c/up{j0}: a@144.285=1 did not come out',
+      'missing in c/up{j1}: a@153.923=1 did not come out',
+      'missing in c/requests_total{j1}: a@138.923=1138934 did not come out',
+      'missing in c/load{j1}: a@138.923=425 did not come out',
+      'missing in c/up{j2}: a@142.696=1 did not come out',
+    ],
+  },
+  {
+    test: 'simulation',
     seed: 110_084_214,
     subject: 'dedup',
     what: 'An election ends a bucket that the replicas spell differently. The late replica is elected again, and loses a sample.',

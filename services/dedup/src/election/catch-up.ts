@@ -50,7 +50,18 @@ export function catchUpAfter(before: CatchUp | undefined, request: RequestTimes)
   const { newestMs, receivedAtMs, nowMs, hasUp, isPart = false } = request;
   const reachedMs = Math.min(newestMs, receivedAtMs);
   const delayMs = receivedAtMs - reachedMs;
-  if (before === undefined) return { reachedMs, delayMs, pauseMs: 0, resumedMs: 0, ...IN_TIME, behindMs: delayMs };
+  // Nothing shows yet whether a first request is late, so its delay is taken for the usual one.
+  if (before === undefined)
+    return {
+      reachedMs,
+      delayMs,
+      pauseMs: 0,
+      resumedMs: 0,
+      ...IN_TIME,
+      untilMs: nowMs,
+      behindMs: delayMs,
+      usualMs: delayMs,
+    };
   const isLate = delayMs > Math.max(before.delayMs + BATCHES_MS, isPart ? DELIVERY_MS : 0);
   const isSure = isCatchingUp(before, nowMs) && !before.isInDoubt;
   const usualMs = isCatchingUp(before, nowMs) ? before.usualMs : before.delayMs;

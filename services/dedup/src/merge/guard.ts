@@ -2,7 +2,7 @@
 import type { LogRecord } from '@tandem/log';
 import { CLOCKS_APART_MS } from '@tandem/prometheus/series';
 
-import { isCatchingUp, OVERTAKEN_MS } from '../election/catch-up.ts';
+import { type CatchUp, isCatchingUp, OVERTAKEN_MS } from '../election/catch-up.ts';
 import type { ReplicaLife } from '../election/replica-life.ts';
 import { setsClockBack, STEADY_MS } from '../log-time.ts';
 import { BATCHES_MS, SILENCE_MS } from './waits.ts';
@@ -55,13 +55,22 @@ export function isBehind(timestampMs: number, arrivedMs: number): boolean {
 
 /**
  * Checks whether all replicas that are sending are behind, and not catching up. That is how a pair looks if Tandem's
- * own clock is ahead. A replica that has just been heard for the first time may yet turn out to have a backlog.
+ * own clock is ahead.
  */
 export function stayBehind(replicas: readonly ReplicaLife[], nowMs: number): boolean {
   const sending = replicas.filter(({ silentMs }) => silentMs <= SILENCE_MS);
   const isLate = ({ catchUp }: ReplicaLife): boolean =>
     catchUp !== undefined && catchUp.delayMs > CLOCKS_APART_MS && !isCatchingUp(catchUp, nowMs);
-  const hasNotGained = ({ catchUp, firstMs }: ReplicaLife): boolean =>
-    catchUp !== undefined && catchUp.delayMs >= catchUp.behindMs - BATCHES_MS && nowMs >= firstMs + OVERTAKEN_MS;
-  return replicas.length > 1 && sending.every(isLate) && sending.some(hasNotGained);
+  return replicas.length > 1 && sending.every(isLate) && sending.some(({ catchUp }) => hasNotGained(catchUp));
+}
+
+/**
+ * Only a request shows that a sender has had its time to catch up, because a pause may be another outage. One that was
+ * behind from its first request on has never counted as catching up, so it gets that time first.
+ */
+function hasNotGained(sender: CatchUp | undefined): boolean {
+  if (sender === undefined) return false;
+  const { reachedMs, delayMs, behindMs, untilMs, usualMs } = sender;
+  const dueMs = untilMs + (usualMs > CLOCKS_APART_MS ? OVERTAKEN_MS : 0);
+  return reachedMs + delayMs >= dueMs && delayMs >= behindMs - BATCHES_MS;
 }

@@ -146,9 +146,13 @@ describe('a pair whose samples arrive five minutes late', () => {
   const lateFrom100 = (time: number): number => (time < 100 ? 0 : 300);
   const heldUntil400 = (time: number): number => (time < 100 ? 0 : Math.max(0, 400 + time / 1000 - time));
 
+  const heldTwice = (time: number): number =>
+    time < 100 ? 0 : Math.max(0, (time < 110 ? 400 : 520) + time / 1000 - time);
+
   test.each([
     ["goes plain if it stays so, as when Tandem's clock is ahead", lateFrom100, lateFrom100, true],
     ['is merged if that is a backlog', heldUntil400, heldUntil400, false],
+    ['is merged if another outage interrupts that backlog', heldTwice, heldTwice, false],
     ['is merged if one replica is on time', () => 0, lateFrom100, false],
   ])('%s', async (_, ofA, ofB, isPlain) => {
     const { service, text } = await started([...ups('a', 1, ofA), ...ups('b', 5, ofB)].filter(({ at }) => at < 590));
