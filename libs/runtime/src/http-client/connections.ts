@@ -132,19 +132,24 @@ export class Connections {
     return new ProxyAgent({
       ...this.#shared(),
       uri: proxy.origin,
-      clientFactory: (origin: URL, options: object) => tunnelPool(new Pool(origin, options)),
+      clientFactory: (origin: URL, options: object) => tunnelPool(new Pool(origin, { ...options, allowH2: false })),
       proxyTunnel: isTunnel,
       ...(token === undefined ? {} : { token }),
       headers: isTunnel ? revealed(settings.proxy_connect_header) : {},
       requestTls: { ...tls, allowH2: http2, timeout },
-      proxyTls: { ...proxyTls, timeout },
+      // As in Go, a tunnel is asked for in HTTP/1.1.
+      proxyTls: { ...proxyTls, allowH2: false, timeout },
     });
   }
 
-  /** Disables undici's timeouts, because the caller sets the deadline. */
+  /**
+   * Disables undici's timeouts, because the caller sets the deadline. A connection carries one request at a time, also
+   * in HTTP/2, so that one which has died holds up no others.
+   */
   #shared(): Agent.Options {
     const { http2, maxConnections = DEFAULT_MAX_CONNECTIONS } = this.#options;
-    return { allowH2: http2, connections: maxConnections, headersTimeout: 0, bodyTimeout: 0 };
+    const h2Options = { maxConcurrentStreams: 1 };
+    return { allowH2: http2, h2Options, connections: maxConnections, headersTimeout: 0, bodyTimeout: 0 };
   }
 }
 

@@ -192,11 +192,19 @@ function createSecure(
     events.onClientError({ reason: 'certificate', remoteAddress: socket.remoteAddress, cause: refusal });
     socket.destroy();
   });
-  // This must run before the socket is destroyed, and has lost its address.
   server.prependListener('tlsClientError', (error, socket) => {
-    events.onClientError(failedHandshake(error, socket.remoteAddress));
+    events.onClientError(failedHandshake(error, clientAddressOf(socket)));
   });
   return server;
+}
+
+/**
+ * Node may report a failed handshake only when the socket is closed and has lost its address. The connection beneath
+ * it remembers that, because `Handshakes` has asked for it. Node has no public name for that connection.
+ */
+function clientAddressOf(socket: TLSSocket): string | undefined {
+  const beneath: unknown = Reflect.get(socket, '_parent');
+  return socket.remoteAddress ?? (beneath instanceof Socket ? beneath.remoteAddress : undefined);
 }
 
 function reloadCertificates(server: TlsServer, tls: ServerTls, logger: Logger): void {

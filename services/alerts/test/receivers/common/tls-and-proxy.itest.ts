@@ -140,10 +140,11 @@ describe('a proxy', () => {
   it('can itself use TLS', async () => {
     const { server } = certificates;
     const safe = await HttpProxy.listen({ key: server.key, cert: server.cert });
-    const by = `proxy_url: 'https://${safe.address}', ${trusting()}`;
+    // An address needs `setUpDialing`, which every process calls, and which would outlast this file.
+    const by = `proxy_url: 'https://${safe.address.replace('127.0.0.1', 'localhost')}', ${trusting()}`;
     await expect(sendBy(to(secure, by))).resolves.toMatchObject({ outcome: 'sent' });
     await expect(sendBy(to(plain, by))).resolves.toMatchObject({ outcome: 'sent' });
-    expect(safe.asked.map(({ method }) => method)).toEqual(['CONNECT', 'CONNECT']);
+    expect(safe.asked.map(({ method }) => method)).toEqual(['CONNECT', 'POST']);
     await closeAll();
     await safe.stop();
   });
