@@ -9,22 +9,22 @@ type TextMap = Map<string, string>;
 /** Go has no such limit, but its error quotes the text twice. */
 const MAX_TIME_LENGTH = 1000;
 
+/** Go does not name the field of a type that decodes itself from a string. */
+const OWN_TEXT = 'Go value of type string';
+
 /** Field decoders by lowercase field name. */
 type Members = Readonly<Record<string, (value: unknown) => void>>;
 
 /**
- * Emulates one pass of Go's `encoding/json` over a struct. Field names are case-insensitive and null is ignored. A bad
- * time or URI aborts Go's pass, so that error wins. Otherwise the first type mismatch is reported.
+ * Emulates one pass of Go's `encoding/json` over a struct. Field names are case-insensitive and null is ignored. The
+ * first error is reported.
  */
 export class GoDecoder {
-  /** An error that aborts the pass in Go. */
-  #fatal: string | undefined;
-  #mismatch: string | undefined;
+  #error: string | undefined;
 
   /** Returns the decoded value, or the error of this pass. */
   outcome<Filled>(filled: Filled): Outcome<Filled> {
-    const error = this.#fatal ?? this.#mismatch;
-    return error === undefined ? success(filled) : failure(error);
+    return this.#error === undefined ? success(filled) : failure(this.#error);
   }
 
   /** Returns `undefined` for null and for a type mismatch, which is recorded. */
@@ -57,19 +57,19 @@ export class GoDecoder {
    */
   text(value: unknown, field: string): string | undefined {
     if (typeof value === 'string') return toValidUtf8(value);
-    if (value !== null) this.mismatch(value, textIn(field));
+    if (value !== null) this.mismatch(value, fieldOf(field, 'string'));
     return undefined;
   }
 
   flag(value: unknown, field: string): boolean | undefined {
     if (typeof value === 'boolean') return value;
-    if (value !== null) this.mismatch(value, `struct field ${field} of type bool`);
+    if (value !== null) this.mismatch(value, fieldOf(field, 'bool'));
     return undefined;
   }
 
-  uri(value: unknown, field: string): string | undefined {
+  uri(value: unknown): string | undefined {
     if (typeof value === 'string') return toValidUtf8(value);
-    if (value !== null) this.#fatal ??= describeMismatch(value, textIn(field));
+    if (value !== null) this.mismatch(value, OWN_TEXT);
     return undefined;
   }
 
@@ -77,36 +77,41 @@ export class GoDecoder {
   time(value: unknown, field: string): number | undefined {
     if (value === null) return undefined;
     if (typeof value === 'string' && value.length > MAX_TIME_LENGTH) {
-      this.#fatal ??= `the time in ${field} is longer than ${MAX_TIME_LENGTH} characters`;
+      this.#error ??= `the time in ${field} is longer than ${MAX_TIME_LENGTH} characters`;
     }
-    if (this.#fatal !== undefined) return undefined;
-    const time = typeof value === 'string' ? parseDateTime(value) : failure(describeMismatch(value, textIn(field)));
+    if (this.#error !== undefined) return undefined;
+    const time = typeof value === 'string' ? parseDateTime(value) : failure(describeMismatch(value, OWN_TEXT));
     if (time.ok) return time.value;
-    this.#fatal = time.error;
+    this.#error = time.error;
     return undefined;
   }
 
   /** Decodes labels and merges them into `existing`, because a field may appear twice with different capitalisation. */
   labels(value: unknown, field: string, existing: TextMap | undefined): TextMap | undefined {
-    const object = this.object(value, `struct field ${field} of type models.LabelSet`);
+    const object = this.object(value, fieldOf(field, 'models.LabelSet'));
     if (object === undefined) return undefined;
     const labels = existing ?? new Map<string, string>();
-    for (const name of Object.keys(object)) labels.set(toValidUtf8(name), this.text(object[name], field) ?? '');
+    for (const [name, text] of Object.entries(object))
+      labels.set(
+        toValidUtf8(name),
+        typeof text === 'string' ? toValidUtf8(text) : (this.text(text, `${field}.${name}`) ?? ''),
+      );
     return labels;
   }
 
   /** Records a type mismatch. */
   mismatch(value: unknown, type: string): void {
-    this.#mismatch ??= describeMismatch(value, type);
+    this.#error ??= describeMismatch(value, type);
   }
 }
 
-function textIn(field: string): string {
-  return `struct field ${field} of type string`;
+/** Names a place as Go's errors do, which take a path that ends in a number for an item of a list. */
+export function fieldOf(path: string, type: string): string {
+  return `${/\.\d+$/u.test(path) ? '' : 'Go struct field '}${path} of type ${type}`;
 }
 
 function describeMismatch(value: unknown, type: string): string {
-  return `json: cannot unmarshal ${jsonKind(value)} into Go ${type}`;
+  return `json: cannot unmarshal ${jsonKind(value)} into ${type}`;
 }
 
 function jsonKind(value: unknown): string {

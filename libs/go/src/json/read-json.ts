@@ -52,13 +52,14 @@ export function countValues(bytes: Buffer): number {
 
 const SPACES = ' \t\r\n';
 const DIGITS = '0123456789';
-const HEX_DIGITS = `${DIGITS}abcdefABCDEF`;
+/** The text may end within an escape sequence. */
+const ESCAPE_OR_START = /^\\(?:["\\/bfnrt]|u[\da-fA-F]*)?$/u;
 
 class JsonSyntaxError extends Error {}
 
 /**
- * Scans the first value of a JSON text and returns its end offset. Syntax errors use the wording of Go's
- * `encoding/json`, which Alertmanager's clients know.
+ * Scans the first value of a JSON text and returns its end offset. Syntax errors use the wording of
+ * `encoding/json` in Go 1.27.
  */
 export function endOfFirstValue(text: string): Outcome<number> {
   try {
@@ -127,21 +128,28 @@ class JsonScanner {
 
   #restOfString(): void {
     while (!this.#accept('"')) {
-      if (this.#text.charAt(this.#at) < ' ') throw this.#error('in string literal');
-      if (!this.#accept('\\')) this.#at++;
-      else if (!this.#accept('u')) this.#expect('"\\/bfnrt', 'in string escape code');
-      else for (let digit = 0; digit < 4; digit++) this.#expect(HEX_DIGITS, 'in \\u hexadecimal character escape');
+      if (this.#text.charAt(this.#at) < ' ') throw this.#error('in string');
+      if (this.#text.charAt(this.#at) === '\\') this.#escape();
+      else this.#at++;
     }
+  }
+
+  #escape(): void {
+    const length = this.#text.charAt(this.#at + 1) === 'u' ? 6 : 2;
+    const escape = this.#text.slice(this.#at, this.#at + length);
+    if (!ESCAPE_OR_START.test(escape))
+      throw new JsonSyntaxError(`invalid escape sequence ${quoteText(escape)} in string`);
+    this.#at += length;
   }
 
   #number(): void {
     const where = this.#accept('-') ? 'in numeric literal' : 'looking for beginning of value';
     // Only a decimal point or an exponent may follow a leading zero.
     if (!this.#accept('0')) this.#digits(where);
-    if (this.#accept('.')) this.#digits('after decimal point in numeric literal');
+    if (this.#accept('.')) this.#digits('in numeric literal');
     if (!this.#accept('eE')) return;
     this.#accept('-+');
-    this.#digits('in exponent of numeric literal');
+    this.#digits('in numeric literal');
   }
 
   #digits(where: string): void {
@@ -165,17 +173,19 @@ class JsonScanner {
   }
 
   #error(where: string): JsonSyntaxError {
-    const found = this.#text[this.#at];
+    const [found] = this.#text.slice(this.#at, this.#at + 2);
     return new JsonSyntaxError(
       found === undefined ? 'unexpected EOF' : `invalid character ${quoteCharacter(found)} ${where}`,
     );
   }
 }
 
-/** Go scans bytes, so it reports only the first byte of a non-ASCII character. */
+function quoteText(text: string): string {
+  return /[`\s\p{C}]/u.test(text) ? quote(text) : `\`${text}\``;
+}
+
 function quoteCharacter(character: string): string {
   if (character === "'") return String.raw`'\''`;
   if (character === '"') return `'"'`;
-  const byte = Buffer.from(character, 'utf8')[0] ?? 0;
-  return `'${quote(String.fromCharCode(byte)).slice(1, -1)}'`;
+  return `'${quote(character).slice(1, -1)}'`;
 }

@@ -13,7 +13,7 @@ import { emptyResponse, messageResponse, openApiError } from './responses.ts';
 const PARSING = 'parsing alerts body from "" failed, because';
 /** Go's name for the anonymous struct with the fields that `Alert` lacks. */
 const POSTABLE =
-  'value of type struct { Annotations models.LabelSet "json:\\"annotations,omitempty\\""; ' +
+  'Go value of type struct { Annotations models.LabelSet "json:\\"annotations,omitempty\\""; ' +
   'EndsAt strfmt.DateTime "json:\\"endsAt,omitempty\\""; StartsAt strfmt.DateTime "json:\\"startsAt,omitempty\\"" }';
 /** Go's zero time, 1 January of year 1. Go clients send it for an unset time. */
 const GO_ZERO_MS = -62_135_596_800_000;
@@ -60,7 +60,7 @@ type ParsedTimes = Map<unknown, number>;
 /** Decodes a null alert as `undefined`. */
 async function decodeAlerts(value: unknown): Promise<Outcome<readonly (RawAlert | undefined)[]>> {
   const decoding = new GoDecoder();
-  const alerts = decoding.outcome(decoding.array(value, 'value of type models.PostableAlerts') ?? []);
+  const alerts = decoding.outcome(decoding.array(value, 'Go value of type models.PostableAlerts') ?? []);
   if (!alerts.ok) return alerts;
   const decoded: Outcome<RawAlert | undefined>[] = [];
   const times: ParsedTimes = new Map();
@@ -83,7 +83,7 @@ function decodeAlert(value: unknown, times: ParsedTimes): Outcome<RawAlert | und
   if (!filled.ok) return filled;
   const second = new GoDecoder();
   second.members(object, {
-    generatorurl: (url) => (alert.generatorUrl = second.uri(url, 'Alert.generatorURL')),
+    generatorurl: (url) => (alert.generatorUrl = second.uri(url)),
     labels: (labels) => (alert.labels = second.labels(labels, 'Alert.labels', alert.labels)),
   });
   return second.outcome(alert);

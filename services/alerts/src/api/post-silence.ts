@@ -1,5 +1,5 @@
 import type { Outcome, RequestedMatcher } from '@tandem/alertmanager';
-import { GoDecoder, jsonString } from '@tandem/go/json';
+import { fieldOf, GoDecoder, jsonString } from '@tandem/go/json';
 import type { HttpResponse } from '@tandem/runtime/server';
 
 import { MAX_RECORD_BYTES, type SetSilenceOutcome } from '../silences/silence-topic.ts';
@@ -11,7 +11,7 @@ import { jsonResponse, messageResponse, openApiError, withWarning } from './resp
 
 const PARSING = 'parsing silence body from "" failed, because';
 /** Go's name for the anonymous struct with the field that `Silence` lacks. */
-const POSTABLE = 'value of type struct { ID string "json:\\"id,omitempty\\"" }';
+const POSTABLE = 'Go value of type struct { ID string "json:\\"id,omitempty\\"" }';
 /** An unset time compares as earlier than any other. */
 const NOT_SET = Number.NEGATIVE_INFINITY;
 
@@ -120,19 +120,19 @@ function decodeSilence(value: unknown): Outcome<RawSilence> {
 }
 
 function decodeMatchers(decoding: GoDecoder, value: unknown): RawSilence['matchers'] {
-  const matchers = decoding.array(value, 'struct field Silence.matchers of type models.Matchers');
-  return matchers?.map((item) => decodeMatcher(decoding, item));
+  const matchers = decoding.array(value, fieldOf('Silence.matchers', 'models.Matchers'));
+  return matchers?.map((item, index) => decodeMatcher(decoding, item, `Silence.matchers.${index}`));
 }
 
-function decodeMatcher(decoding: GoDecoder, value: unknown): RawMatcher | undefined {
-  const object = decoding.object(value, 'struct field Silence.matchers of type models.Matcher');
+function decodeMatcher(decoding: GoDecoder, value: unknown, path: string): RawMatcher | undefined {
+  const object = decoding.object(value, fieldOf(path, 'models.Matcher'));
   if (object === undefined) return undefined;
   const matcher: RawMatcher = {};
   decoding.members(object, {
-    isequal: (flag) => (matcher.isEqual = decoding.flag(flag, 'Matcher.matchers.isEqual')),
-    isregex: (flag) => (matcher.isRegex = decoding.flag(flag, 'Matcher.matchers.isRegex')),
-    name: (name) => (matcher.name = decoding.text(name, 'Matcher.matchers.name')),
-    value: (of) => (matcher.value = decoding.text(of, 'Matcher.matchers.value')),
+    isequal: (flag) => (matcher.isEqual = decoding.flag(flag, `${path}.isEqual`)),
+    isregex: (flag) => (matcher.isRegex = decoding.flag(flag, `${path}.isRegex`)),
+    name: (name) => (matcher.name = decoding.text(name, `${path}.name`)),
+    value: (of) => (matcher.value = decoding.text(of, `${path}.value`)),
   });
   return matcher;
 }
