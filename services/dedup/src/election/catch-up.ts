@@ -50,7 +50,7 @@ export function catchUpAfter(before: CatchUp | undefined, request: RequestTimes)
   const { newestMs, receivedAtMs, nowMs, hasUp, isPart = false } = request;
   const reachedMs = Math.min(newestMs, receivedAtMs);
   const delayMs = receivedAtMs - reachedMs;
-  // Nothing shows yet whether a first request is late, so its delay is taken for the usual one.
+  // Dedup has nothing to compare a sender's first request with, so it takes that delay for the usual one.
   if (before === undefined)
     return {
       reachedMs,

@@ -65,8 +65,9 @@ export function stayBehind(replicas: readonly ReplicaLife[], nowMs: number): boo
 }
 
 /**
- * Only a request shows that a sender has had its time to catch up, because a pause may be another outage. One that was
- * behind from its first request on has never counted as catching up, so it gets that time first.
+ * Checks whether a sender was still as far behind when its 70 s for catching up were over. Dedup goes by its last
+ * request and not by the clock, because Tandem may have been down since. If its very first request was late, the 70 s
+ * count from that one.
  */
 function hasNotGained(sender: CatchUp | undefined): boolean {
   if (sender === undefined) return false;

@@ -1,5 +1,5 @@
 const SLAB_BYTES = 262_144;
-/** Values up to this size share a small chunk, so that retaining one does not pin a whole slab. */
+/** A slab puts values up to this size into chunks of 8 KiB, so that a reader that keeps one does not keep 256 KiB. */
 const SMALL_BYTES = 4096;
 const CHUNK_BYTES = 2 * SMALL_BYTES;
 /** Larger values get their own buffer, because they would waste the rest of a slab. */
@@ -41,7 +41,7 @@ export class Slab {
   }
 }
 
-/** Returns the buffers of values that were read into room from a slab, apart from the small ones. */
+/** Returns the buffers that a slab has allocated for some values, so that a reader can free them. It skips small values. */
 export function buffersOf(values: readonly Uint8Array[]): readonly ArrayBufferLike[] {
   return [...new Set(values.flatMap(({ length, buffer }) => (length > SMALL_BYTES ? [buffer] : [])))];
 }
