@@ -46,7 +46,6 @@ export class TopicFollower {
 
   constructor(options: TopicFollowerOptions) {
     this.#options = options;
-    // The read of each partition listens to it.
   }
 
   /** The number of partitions, once the log has said it. */

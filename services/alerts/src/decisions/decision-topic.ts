@@ -14,7 +14,6 @@ import type { Clock } from '@tandem/runtime/time';
 
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
 import { withLogTimeout } from '../time/log-timeout.ts';
-import { sharedAbortController } from '../time/shared-abort.ts';
 import type { DecisionFilter } from './decision-filter.ts';
 import { DecisionIndex } from './decision-index.ts';
 import type { DecisionLabels, DecisionPosition } from './index-row.ts';
@@ -67,7 +66,7 @@ export class DecisionTopic {
   readonly #index: DecisionIndex;
 
   readonly #counts;
-  readonly #ended = sharedAbortController();
+  readonly #ended = new AbortController();
   /** Serializes the batches of all partitions. */
   #turns: Promise<unknown> = Promise.resolve();
   #follower: TopicFollower | undefined;

@@ -25,7 +25,6 @@ import { Deadline, sleep } from '@tandem/runtime/time';
 import type { Hearing } from '../members/hearing.ts';
 import type { AlertsState, TimerChange } from '../state/alerts-state.ts';
 import type { AlertsWriter } from '../state/alerts-writer.ts';
-import { sharedAbortController } from '../time/shared-abort.ts';
 import { FlushSilences } from './flush-silences.ts';
 import { type NotifyContext, notifyTarget } from './notify.ts';
 import type { AlertsObserver, FlushObserver, TargetFlush, TargetOutcome } from './observer.ts';
@@ -100,7 +99,7 @@ export class Dispatcher {
   readonly #handledUntilMs: number | undefined;
   readonly #timers = new Map<string, GroupTimer>();
   readonly #slots = new Map<Integration, SendSlots>();
-  readonly #stopping = sharedAbortController();
+  readonly #stopping = new AbortController();
 
   /** @param handledUntilMs the log time up to which an earlier dispatcher, if any, handled the ticks */
   constructor(routing: DispatchRouting, context: DispatchContext, handledUntilMs: number | undefined) {
@@ -191,7 +190,7 @@ export class Dispatcher {
     if (this.#timers.has(id) || this.#stopping.signal.aborted) return;
     const timer: GroupTimer = {
       id,
-      wake: sharedAbortController(),
+      wake: new AbortController(),
       doubted: new Set(),
       failing: new Map(),
       done: Promise.resolve(),
@@ -210,7 +209,7 @@ export class Dispatcher {
       const isDue = await sleep(Math.max(tickMs - clock.now(), this.#startsInMs()), timer.wake.signal, clock);
       if (this.#stopping.signal.aborted) break;
       if (isDue && !isFarAhead(tickMs, clock.now())) await this.#tick(timer, tickMs);
-      else timer.wake = sharedAbortController();
+      else timer.wake = new AbortController();
     }
     // No await may separate this from the lookup, or a group that reopened in between would get no timer.
     this.#timers.delete(timer.id);
@@ -416,7 +415,7 @@ export class Dispatcher {
     const nowMs = clock.now();
     if (![...group.alerts.values()].some((alert) => isResolved(alert, nowMs))) return;
     // A separate signal keeps the number of listeners on the stop signal small.
-    const { signal } = sharedAbortController();
+    const { signal } = new AbortController();
     const states = await Promise.all(this.#targetKeys(group).map((key) => log.readToEnd(key, signal)));
     for (const [fingerprint, alert] of group.alerts) {
       if (!isResolved(alert, nowMs)) continue;

@@ -12,7 +12,6 @@ import { AppendQueue } from '../log/append-queue.ts';
 import { ClusterKeys } from '../log/keys.ts';
 import { HISTORY_METRICS } from '../metrics/history.ts';
 import { withLogTimeout } from '../time/log-timeout.ts';
-import { sharedAbortController } from '../time/shared-abort.ts';
 import { DailyAllowance } from './daily-allowance.ts';
 import { EpisodeIndex, type NameHistory, nameKey } from './episode-index.ts';
 import type { WriteEpisode } from './episode-recorder.ts';
@@ -54,7 +53,7 @@ export class HistoryTopic implements Component {
   readonly #queue: AppendQueue;
   readonly #allowance = new DailyAllowance(DAILY_LIMITS);
   readonly #trimmed = new Set<string>();
-  readonly #ended = sharedAbortController();
+  readonly #ended = new AbortController();
   readonly #index: EpisodeIndex;
   /** Serializes the batches of all partitions. */
   #turns: Promise<unknown> = Promise.resolve();

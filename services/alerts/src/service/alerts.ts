@@ -12,7 +12,6 @@ import { DISPATCHER_METRICS, INTAKE_METRICS, SILENCE_METRICS } from '../metrics/
 import { NFLOG_METRICS } from '../metrics/nflog.ts';
 import { measuredNotificationLog } from '../nflog/notification-log.ts';
 import { withLogTimeout } from '../time/log-timeout.ts';
-import { sharedAbortController } from '../time/shared-abort.ts';
 import { serviceBackend } from './api-backend.ts';
 import { registerGauges } from './gauges.ts';
 import { createIntake, type Intake } from './intake.ts';
@@ -45,11 +44,11 @@ class Alerts implements AlertsService {
   readonly #intake: Intake;
   readonly #context: DispatchContext;
   /** Stops the periodic tasks. */
-  readonly #stopping = sharedAbortController();
+  readonly #stopping = new AbortController();
   /** Stops all reading and writing. It is aborted last. */
-  readonly #closed = sharedAbortController();
+  readonly #closed = new AbortController();
   /** Wakes the requests that wait for the first dispatcher. */
-  readonly #ready = sharedAbortController();
+  readonly #ready = new AbortController();
   readonly #counts;
   readonly #nflogCounts;
   #routing: Routing;

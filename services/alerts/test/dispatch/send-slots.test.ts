@@ -3,12 +3,11 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 
 import { MAX_REQUESTS, SendSlots } from '../../src/dispatch/send-slots.ts';
-import { sharedAbortController } from '../../src/time/shared-abort.ts';
 
 /** Starts requests that last until the test answers them. */
 function requested(names: readonly string[]) {
   const slots = new SendSlots();
-  const over = sharedAbortController();
+  const over = new AbortController();
   const open: { readonly name: string; readonly answer: (result: string) => void }[] = [];
   const results = names.map((name) =>
     slots.run(name, over.signal, () => new Promise<string>((answer) => open.push({ name, answer }))),

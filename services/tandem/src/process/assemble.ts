@@ -119,7 +119,6 @@ async function assembleOn(
 ): Promise<TandemProcess> {
   const { config, services, routePrefix = '', instance, version, logger, metrics } = options;
   const stopping = new AbortController();
-  // Each open page and each reader of a topic listens to it.
   const supervisor = new Supervisor({ logger: logger.child({ component: 'process' }), metrics });
   const reporter: Reporter = new Reporter({
     supervisor,
