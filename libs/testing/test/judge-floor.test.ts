@@ -37,6 +37,12 @@ const OF_SUCCESSOR = seriesOf('new', sent(['B', 45, 1, 48]), sent(['B', 15, 1, 4
 const ENDED = seriesOf('old', sent(['A', 0, 1], ['A', 15, 1], ['b', 22, 'stale'], ['A', 30, 1]));
 const RESET_OFTEN = seriesOf('work_total', sent(['A', 0, 1000], ['b', 15, 16_000], ['b', 30, 16_100]));
 
+/** Tandem has ended it at 18 s, and its replica's next sample is late. */
+const RESPELLED: SeriesRun = {
+  ...seriesOf('old', [], sent(['A', -15, 1], ['A', 0, 1], ['A', 15, 1, 70], ['A', 30, 1, 80])),
+  stored: seriesOf('old', sent(['A', -15, 1], ['A', 0, 1], ['b', 18, 'stale', 40], ['A', 30, 1, 80])).stored,
+};
+
 test.each<[string, readonly SeriesRun[], readonly string[]]>([
   [
     'a series lacks scrapes of a time that the replica before has sent',
@@ -46,6 +52,16 @@ test.each<[string, readonly SeriesRun[], readonly string[]]>([
   [
     'a series lacks scrapes of a time that only a standby has sent',
     [seriesOf('old', sent(['a', 10, 1], ['a', 25, 1])), OF_SUCCESSOR],
+    ['missing'],
+  ],
+  [
+    'a sample is lacking beside a scrape that has ended its series',
+    [RESPELLED, seriesOf('new', sent(['b', 18, 1, 19], ['B', 38, 1, 39]))],
+    [],
+  ],
+  [
+    'a sample is lacking beside a marker that belongs to no scrape',
+    [RESPELLED, seriesOf('new', sent(['B', 38, 1, 39]))],
     ['missing'],
   ],
   [
@@ -66,6 +82,16 @@ test.each<[string, readonly SeriesRun[], readonly string[]]>([
   [
     'a sample from the future is lacking that would have continued a counter',
     [seriesOf('work_total', sent(['b', 20, 200], ['b', 80, 5]), sent(['A', 600, 210, 21]))],
+    ['missing'],
+  ],
+  [
+    'a sample from the future is lacking that would have made a counter leap from a fill',
+    [seriesOf('work_total', sent(['b', 5, 50], ['b', 20, 200]), sent(['A', 600, 90_000, 21]))],
+    [],
+  ],
+  [
+    'a punctual sample is lacking that would have made a counter leap from a fill',
+    [seriesOf('work_total', sent(['b', 5, 50], ['b', 20, 200]), sent(['A', 60, 90_000]))],
     ['missing'],
   ],
   [

@@ -127,7 +127,7 @@ export const DEDUP_METRICS = {
   }),
   leftOutTargets: gauge({
     name: 'tandem_dedup_left_out_targets',
-    help: 'Scrape targets that only a standby sends and that are not forwarded, because the elected replica has removed them or may have them under other labels.',
+    help: 'Scrape targets that only a standby sends and that are not forwarded, because dedup.fill_new_targets is off, or the elected replica has removed them or may have them under other labels.',
   }),
   waiting: gauge({
     name: 'tandem_dedup_waiting_samples',

@@ -145,7 +145,20 @@ function replacedMs(kept: Kept, at: number, { target }: Surroundings): number {
   const isOfPredecessor = (other: Traced): boolean =>
     isInPlace(other) && other.source?.isElected === true && !other.stale && other.source.arrivedMs <= sample.arrivedMs;
   inPlace.push(...target.flatMap(({ ours }) => ours.filter(isOfPredecessor)));
-  return Math.min(...inPlace.map(({ storedMs }) => storedMs), ...target.map((other) => fallsBehindMs(other, sample)));
+  // If the scrape in its place lacks the series, Tandem ends that, or a query would count two spellings of a bucket.
+  const isEndedBy = (other: Traced): boolean =>
+    kept.ours.some((own) => own.stale && own.source === undefined && own.timestampMs === other.timestampMs);
+  inPlace.push(...target.flatMap(({ ours }) => ours.filter((one) => isInPlace(one) && !one.stale && isEndedBy(one))));
+  const stepsMs = [leapsFromMs(kept, sample), ...target.map((other) => fallsBehindMs(other, sample))];
+  return Math.min(...inPlace.map(({ storedMs }) => storedMs), ...stepsMs);
+}
+
+/** Returns when a counter got a standby's value from which a sample from the future would leap, or `Infinity`. */
+function leapsFromMs({ series, ours }: Kept, sample: Delivered): number {
+  if (!series.isCounter || sample.stale || sample.timestampMs <= sample.arrivedMs + DELAY_MS) return Infinity;
+  const last = ours.findLast(({ stale, storedMs }) => !stale && storedMs <= sample.arrivedMs);
+  if (last?.source?.isElected !== false) return Infinity;
+  return falseSteps(series, [last.source, sample], 0)[0]?.kind === 'leaps' ? last.storedMs : Infinity;
 }
 
 /** Checks whether a standby's scrape just after a marker has found the stored sample again, by its own timestamp. */

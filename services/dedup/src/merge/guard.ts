@@ -1,6 +1,7 @@
 // Says when the merge's assumptions do not hold, so that the stream has to go plain (SPEC.md, "The guard"). It is pure.
 import type { LogRecord } from '@tandem/log';
 import { CLOCKS_APART_MS } from '@tandem/prometheus/series';
+import type { SamplesHeaders } from '@tandem/records';
 
 import { type CatchUp, isCatchingUp, OVERTAKEN_MS } from '../election/catch-up.ts';
 import type { ReplicaLife } from '../election/replica-life.ts';
@@ -28,6 +29,9 @@ export const PLAIN_MS: Readonly<Record<FailedAssumption, number>> = {
   'senders-behind': 300_000,
 };
 
+/** Prometheus refuses a sample that is further ahead of its clock (`maxAheadTime` in storage/remote). */
+const REFUSED_AHEAD_MS = 600_000;
+
 /** @param clockMs the partition's clock before the record, Unix ms */
 export function failedAssumption(record: LogRecord, clockMs: number): FailedAssumption | undefined {
   if (record.timestampMs >= clockMs - STEADY_MS) return undefined;
@@ -51,6 +55,16 @@ export function wasOnTime({ highMs, heardAtMs }: ReplicaLife): boolean {
 /** Checks whether a timestamp is further in the past than the clocks of a pair may be apart. */
 export function isBehind(timestampMs: number, arrivedMs: number): boolean {
   return timestampMs < arrivedMs - CLOCKS_APART_MS;
+}
+
+/**
+ * Checks whether a request may have the right time, and the replica's newest one a time that the store has refused. While
+ * Tandem's clock is ahead, that looks like a backlog that comes out of order, so the store has to decide.
+ */
+export function mayFollowWrongClock(sender: CatchUp | undefined, request: SamplesHeaders): boolean {
+  const { span, receivedAtMs } = request;
+  if (sender === undefined || span === undefined || sender.delayMs <= CLOCKS_APART_MS) return false;
+  return receivedAtMs - span.maxTimestampMs > sender.delayMs + REFUSED_AHEAD_MS;
 }
 
 /**

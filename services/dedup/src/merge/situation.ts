@@ -13,6 +13,8 @@ export interface MergeSettings {
   /** Whether the standbys' samples may be used, and whether their `up` of 1 replaces a 0. */
   readonly fills: boolean;
   readonly fillsUp: boolean;
+  /** Whether the operator has said that the replicas read the same counters, so that a standby may add targets. */
+  readonly fillsNewTargets: boolean;
 }
 
 /** How far a replica has come. */
@@ -61,7 +63,7 @@ export function clockOf({ electedAtMs }: Pick<Followed, 'electedAtMs'>, logMs: n
 
 export function situationOf(state: Followed, elected: string, settings: MergeSettings, logMs: number): Situation {
   const nowMs = clockOf(state, logMs);
-  const { windowMs, isWindowChosen } = settings;
+  const { windowMs, isWindowChosen, fillsNewTargets } = settings;
   const { replicas: known, electedFromMs, electedAtMs } = state;
   const isPlain = nowMs < state.plainUntilMs;
   const fills = settings.fills && !isPlain;
@@ -100,6 +102,7 @@ export function situationOf(state: Followed, elected: string, settings: MergeSet
     windowMs,
     fills,
     fillsUp,
+    fillsNewTargets,
   };
 }
 

@@ -12,6 +12,7 @@ import { unsettledTargets } from './decide/unsettled-targets.ts';
 import { isElectedAway } from './evidence/absence.ts';
 import { Evidence } from './evidence/evidence.ts';
 import { hasOpenHole } from './evidence/open-holes.ts';
+import { mayFollowWrongClock } from './guard.ts';
 import type { Moment } from './moment.ts';
 import { OutputView } from './output-view.ts';
 import { readAhead } from './relay/read-ahead.ts';
@@ -50,7 +51,7 @@ type MergePhase = 'closed' | 'watching' | 'waiting';
 const SURVEY_EVERY_MS = 30_000;
 
 const LEFT_OUT =
-  'targets that only a standby has are left out, because the elected replica has removed them or may have them under other labels';
+  'targets that only a standby has are left out, because dedup.fill_new_targets is off, or the elected replica has removed them or may have them under other labels';
 
 /** Merges the replicas of one stream (SPEC.md, "Merge"). A target is open only while a decision on it may be due. */
 export class StreamMerge {
@@ -176,9 +177,16 @@ export class StreamMerge {
     const preparing = filter.prepare(entry) ?? this.#prepare(elected, position);
     if (preparing !== undefined) return preparing.then(() => this.accept(entry, position));
     const runs = sampleReader.runsOf(entry);
-    const reachedMs = replicas.get(elected.replica)?.reachedMs;
-    const seenMs = reachedMs === -Infinity ? undefined : reachedMs;
-    const passage = { record, headers, transaction: position.transaction, runs, epoch: elected.epoch, seenMs };
+    const { reachedMs, catchUp } = replicas.get(elected.replica) ?? {};
+    const passage = {
+      record,
+      headers,
+      transaction: position.transaction,
+      runs,
+      epoch: elected.epoch,
+      seenMs: reachedMs === -Infinity ? undefined : reachedMs,
+      mayFollowWrongClock: mayFollowWrongClock(catchUp, headers),
+    };
     const { open } = this;
     const clockMs = clockOf(this.state, position.nowMs);
     const sent = runs.keys.length === 0 ? undefined : records.add(stream.id, entry, clockMs, runs);
@@ -417,10 +425,14 @@ export class StreamMerge {
   #viewAt({ replica }: SupplyingReplica, { nowMs }: Pick<Position, 'nowMs'>, state: Followed = this.state): OutputView {
     const { activeSettings } = this.#options.state;
     const { tenant, cluster } = this.state.stream.name;
-    const { enabled: fills, up } = activeSettings.rules().fill(tenant, clusterIdOf(tenant, cluster));
+    const {
+      enabled: fills,
+      up,
+      newTargets = false,
+    } = activeSettings.rules().fill(tenant, clusterIdOf(tenant, cluster));
     const { current } = activeSettings;
     const window = { windowMs: current.seamWindowMs, isWindowChosen: isWindowChosen(current) };
-    const settings = { ...window, fills, fillsUp: fills && up === 'any' };
+    const settings = { ...window, fills, fillsUp: fills && up === 'any', fillsNewTargets: newTargets };
     return this.#viewOf(situationOf(state, replica, settings, nowMs));
   }
 

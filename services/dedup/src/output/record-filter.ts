@@ -34,6 +34,8 @@ interface Passage extends ReplicaRecord {
   readonly runs?: TargetRuns;
   /** Lets the merge hold samples back. Without it, every sample that is newer than its series' last one passes. */
   readonly gate?: SampleGate | undefined;
+  /** Whether a clock may have stamped the replica's newer samples so far ahead that the store has refused them. */
+  readonly mayFollowWrongClock?: boolean;
   /** The record waited in the log for an election, and its samples were counted as dropped on arrival. */
   readonly readAgain?: boolean;
 }
@@ -109,7 +111,8 @@ export class RecordFilter {
     const rule = state.activeSettings.rules(record.offset).outOfOrder(tenant, clusterId);
     const origin = originOf(passage);
     const runs = passage.runs ?? (origin && runsOf(body, settings));
-    const order = new RepeatTracker({ table, samples, gate, runs, rule, ahead: index.ahead(key), headers });
+    const ahead = passage.mayFollowWrongClock === true ? table : index.ahead(key);
+    const order = new RepeatTracker({ table, samples, gate, runs, rule, ahead, headers });
     order.judge();
     const { dropped } = order;
     if (origin && runs) {

@@ -36,7 +36,7 @@ interface RepeatTrackerOptions {
   readonly samples: BodySamples;
   readonly gate: SampleGate | undefined;
   readonly runs: TargetRuns | undefined;
-  /** The key's far-ahead timestamps. */
+  /** The key's timestamps that are far ahead, or may be. */
   readonly ahead: SeriesTable | undefined;
   readonly headers: Pick<SamplesHeaders, 'receivedAtMs' | 'pair'>;
   readonly rule: OutOfOrderRule;

@@ -100,12 +100,12 @@ export class SeriesIndex {
     entry.pruneAt = Math.max(PRUNE_FROM, targets.table.size * 2);
   }
 
-  /** Forgets the keys with samples far ahead of a clock that was set back. They are then read from the log again. */
-  forgetAheadOf(nowMs: number): void {
-    for (const [key, { highMs, floorMs, sources, lastSeenMs }] of this.#entries) {
-      if (!isFarAhead(highMs, nowMs)) continue;
+  /** Forgets all series when the clock is set back. They are read from the log again, without what was far ahead. */
+  restart(nowMs: number): void {
+    for (const [key, { highMs, floorMs, sources, lastSeenMs }] of new Map(this.#entries)) {
       this.#entries.delete(key);
-      Object.assign(this.#entry(key), { sources, lastSeenMs, floorMs: Math.max(floorMs, highMs), highMs: nowMs });
+      const times = { floorMs: Math.max(floorMs, highMs), highMs: Math.min(highMs, nowMs) };
+      Object.assign(this.#entry(key), { sources, lastSeenMs }, times);
     }
   }
 

@@ -102,7 +102,7 @@ export class PartitionProcessor {
         windowMs = activeSettings.current.seamWindowMs;
       },
       restarted: (record, transaction) => {
-        state.index.forgetAheadOf(record.timestampMs);
+        state.index.restart(record.timestampMs);
         this.merges.restart(record.timestampMs);
         this.order.restart();
         this.shards.storeAll(record.offset - 1, transaction);

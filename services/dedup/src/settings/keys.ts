@@ -56,6 +56,7 @@ const override = z
     handover: z.boolean().optional().describe('Overrides dedup.handover.'),
     fill: z.boolean().optional().describe('Overrides dedup.fill.'),
     fill_up: fillUp.optional().describe('Overrides dedup.fill_up.'),
+    fill_new_targets: z.boolean().optional().describe('Overrides dedup.fill_new_targets.'),
     out_of_order: outOfOrderRule.optional().describe('Overrides dedup.out_of_order.'),
   })
   .superRefine((own, context) => {
@@ -176,6 +177,12 @@ export const writtenSection = section({
     .default('leader')
     .describe(
       "Selects the up series of a filled target. leader emits the elected replica's, which is 0. any emits the standby's instead, so it is 1 while either replica reaches the target. The scrape_* series always come from the elected replica.",
+    ),
+  fill_new_targets: z
+    .boolean()
+    .default(false)
+    .describe(
+      'Whether a standby may add a scrape target that the elected replica does not have. Set it only if both would read the same counters from every target, which is not so for one on localhost.',
     ),
   replay_window: unlisted(
     duration({ min: '1s' })

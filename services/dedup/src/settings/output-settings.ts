@@ -11,6 +11,11 @@ export interface FillSettings {
   /** Whether scrapes that the elected replica misses are filled from a standby. */
   readonly enabled: boolean;
   readonly up: FillUp;
+  /**
+   * Whether a standby may add a target that the elected replica does not have. It is absent unless the operator has set
+   * it, so older releases can read the rest.
+   */
+  readonly newTargets?: boolean;
 }
 
 export const DEFAULT_FILL_SETTINGS: FillSettings = { enabled: true, up: 'leader' };

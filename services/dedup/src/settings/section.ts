@@ -106,10 +106,14 @@ export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupE
     group: `${environment.prefix}dedup`,
     elections,
     overrides: electionOverrides(config),
-    fill: { enabled: config.fill, up: config.fill_up },
-    fillOverrides: config.overrides.map(({ fill, fill_up: up, ...own }) => ({
+    fill: { enabled: config.fill, up: config.fill_up, ...(config.fill_new_targets && { newTargets: true }) },
+    fillOverrides: config.overrides.map(({ fill: enabled, fill_up: up, fill_new_targets: newTargets, ...own }) => ({
       ...scopeOf(own),
-      settings: { ...(fill === undefined ? {} : { enabled: fill }), ...(up === undefined ? {} : { up }) },
+      settings: {
+        ...(enabled !== undefined && { enabled }),
+        ...(up !== undefined && { up }),
+        ...(newTargets !== undefined && { newTargets }),
+      },
     })),
     outOfOrder: {
       rule: config.out_of_order,

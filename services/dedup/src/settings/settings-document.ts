@@ -50,7 +50,11 @@ const overrideShape = z.strictObject({
   }),
 });
 
-const fillShape = z.strictObject({ enabled: z.boolean(), up: z.enum(['leader', 'any']) });
+const fillShape = z.strictObject({
+  enabled: z.boolean(),
+  up: z.enum(['leader', 'any']),
+  newTargets: z.boolean().exactOptional(),
+});
 
 const fillOverrideShape = z.strictObject({
   tenant: z.string(),
@@ -58,6 +62,7 @@ const fillOverrideShape = z.strictObject({
   settings: z.strictObject({
     enabled: z.boolean().exactOptional(),
     up: z.enum(['leader', 'any']).exactOptional(),
+    newTargets: z.boolean().exactOptional(),
   }),
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { PATIENT, SETTINGS } from '../support/pipeline.ts';
+import { ADDING, PATIENT, SETTINGS } from '../support/pipeline.ts';
 import { heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
 
 const END = 600;
@@ -88,7 +88,8 @@ describe('a stale marker', () => {
   });
 
   test('is not added for a standby whose backlog still comes in time', async () => {
-    expect(await between(190, 225, [...alive('a'), ...heldUp(ofB(), 200, 310)])).toBe('194 204 214 224');
+    const requests = [...alive('a'), ...heldUp(ofB(), 200, 310)];
+    expect(await between(190, 225, requests, 'x', ADDING)).toBe('194 204 214 224');
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
 import type { DedupSettings } from '../../src/index.ts';
-import { PATIENT, SETTINGS } from '../support/pipeline.ts';
+import { ADDING, PATIENT, SETTINGS } from '../support/pipeline.ts';
 import { type Emitted, heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
 
 const END = 900;
@@ -177,8 +177,8 @@ describe('the source of a series', () => {
     },
   );
 
-  test('is a standby for a series that only it has', async () => {
-    const x = (await merge([...ofB(), ...fastJob()])).get('x') ?? [];
+  test('is a standby for a series that only it has, if it may add targets', async () => {
+    const x = (await merge([...ofB(), ...fastJob()], ADDING)).get('x') ?? [];
     expect(x.map(({ at }) => at)).toEqual(ofB().map(({ at }) => Math.floor(at)));
   });
 

@@ -3,6 +3,7 @@ export const USUAL_SITUATION = {
   windowMs: 120_000,
   fills: true,
   fillsUp: false,
+  fillsNewTargets: false,
   isPlain: false,
   mayLackRequest: true,
   waitMs: 10_000,

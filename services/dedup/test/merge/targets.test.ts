@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { SETTINGS } from '../support/pipeline.ts';
+import { ADDING, SETTINGS } from '../support/pipeline.ts';
 import { type Emitted, heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
 
 const END = 400;
@@ -129,10 +129,8 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
       { at, replica, points: points.filter(([name]) => name !== 'high@api') },
       { at: at + 8, replica, points: points.filter(([name]) => name === 'high@api') },
     ]);
-    const output = await run(
-      scraped('a', () => 'down'),
-      queues.filter(({ points }) => points.length > 0),
-    );
+    const requests = [...scraped('a', () => 'down'), ...queues.filter(({ points }) => points.length > 0)];
+    const output = await merge(requests, ADDING, takeovers, 20);
     expect(answers(output)).toEqual(['', 'high b, low b', '']);
     expect(output.get('high@api')?.[0]?.at).toBe(115);
   });

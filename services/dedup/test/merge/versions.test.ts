@@ -4,10 +4,15 @@ import { describe, expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed } from '@tandem/testing';
 
 import { throughService } from '../play/drivers.ts';
-import { NO_HANDOVERS, play, type Stored } from '../play/play.ts';
+import { NO_HANDOVERS, play as playWith, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Labels, Line, Loop, Replica } from '../play/senders.ts';
 import { background, containers, phasesOf } from '../play/shapes.ts';
+import { ADDING, SETTINGS } from '../support/pipeline.ts';
+
+/** A second version can come out most easily where a standby may add targets. */
+const play: typeof playWith = (pair, takeovers, settings, drive) =>
+  playWith(pair, takeovers, { ...(settings ?? SETTINGS), fill: ADDING.fill }, drive);
 
 const LINES: readonly Line[] = [
   ['memory', {}, 16],
@@ -281,6 +286,22 @@ describe('a target that only the standby has', () => {
         .map(({ at }) => at)
         .filter((at) => at < 280);
     for (const name of ['memory', 'node:memory']) expect(times(stored, name)).toEqual(times(sent.b, name));
+  });
+
+  test('is left out and counted by default, so a replica that scrapes itself later makes no counter fall', async () => {
+    const own = (replica: Replica, at: number): readonly Line[] => [
+      ['queries_total', {}, (replica === 'b' ? 9e6 : 0) + at],
+    ];
+    const loop: Loop = {
+      ...only(() => true),
+      shows: (replica, at) => (at > (replica === 'b' ? 100 : 300) ? own(replica, at) : undefined),
+    };
+    const texts: string[] = [];
+    const service = throughService((text) => texts.push(text));
+    const { stored, sent } = await playWith({ seconds: 450, loops: [...background(), loop] }, 2, SETTINGS, service);
+    const values = (all: readonly Stored[]): unknown => named(all, 'queries_total').map(({ value }) => value);
+    expect(values(stored)).toEqual(values(sent.a));
+    expect(texts[0]).toContain('tandem_dedup_left_out_targets 1');
   });
 
   test.each([true, false])('stays removed if the elected replica has removed it (with up: %s)', async (hasUp) => {

@@ -101,9 +101,12 @@ function followedMs(storage: SimulatedStorage, election: Election): number {
     const barrier = barrierRecord.is(record.headers) ? barrierRecord.decode(record) : undefined;
     return barrier?.ok === true && barrier.value.cluster === cluster && barrier.value.epoch === epoch;
   };
-  const barrier = recordsOf(storage, TOPICS.samples).find(isBarrier);
-  // The simulated log stamps a barrier like the request before it, so that request still belongs to the old epoch.
-  if (barrier !== undefined) return trueMsOf(barrier) + 1;
+  const barriers = Array.from({ length: storage.partitions }, (_, partition) =>
+    storage.records(TOPICS.samples, partition).find(isBarrier),
+  ).filter((barrier) => barrier !== undefined);
+  // One transaction writes them all. The simulated log stamps each like the request before it in its own partition, so
+  // the latest of those requests still belongs to the old epoch.
+  if (barriers.length > 0) return Math.max(...barriers.map(trueMsOf)) + 1;
   const cause = storage.records(TOPICS.samples, sourcePartition).find(({ offset }) => offset === sourceOffset);
   return cause === undefined ? NaN : trueMsOf(cause);
 }

@@ -14,13 +14,19 @@ export function* checkPromises(world: World, history: History, output: Output): 
     if (!history.truths.has(series)) yield { rule: 'invented', detail: `no replica has the series ${series}` };
   }
   for (const cluster of world.clusters) {
-    for (const job of cluster.jobs) {
+    for (const job of cluster.jobs.filter((each) => world.fillsNewTargets || isKnownToAll(each, cluster))) {
       const up: Series = { name: 'up', cluster: cluster.name, job: job.name, absences: [] };
       const own = job.series.filter((series) => series.cluster === cluster.name);
       for (const target of [[up], own]) yield* checkScrapes(job, target, history, output);
       if (job.stamps === undefined) yield* checkQueries(world, cluster, own, history, output);
     }
   }
+}
+
+/** Nothing is promised of a target that a replica never has, unless the standby may add it. */
+function isKnownToAll({ name }: Job, { replicas }: Cluster): boolean {
+  const faults = replicas.flatMap((replica) => replica.faults);
+  return !faults.some(({ kind, job, untilMs }) => kind === 'skipped' && job === name && untilMs === Infinity);
 }
 
 /** The promise of no gap. A target's scrapes are judged like the samples of a series, with the value of its counter. */

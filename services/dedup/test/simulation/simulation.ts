@@ -51,13 +51,14 @@ export function failuresOf({ world, violations, lapses }: Simulation): readonly 
   return isWeekly(world) ? [...violations, ...lapses] : violations;
 }
 
-function settingsOf({ clusters }: World): DedupSettings {
+function settingsOf({ clusters, fillsNewTargets }: World): DedupSettings {
   const overrides = clusters
     .filter(({ allowsOutOfOrder }) => allowsOutOfOrder)
     .map(({ name }) => ({ tenant: TENANT, cluster: clusterIdOf(TENANT, name), rule: 'pass' as const }));
   return {
     ...SETTINGS,
     elections: { ...SETTINGS.elections, idleTimeoutMs: IDLE_MS, forgetAfterMs: 2 * IDLE_MS },
+    fill: { enabled: true, up: 'leader', newTargets: fillsNewTargets },
     outOfOrder: { ...SETTINGS.outOfOrder, overrides },
     spread: clusters
       .filter(({ shards }) => shards > 1)

@@ -71,7 +71,7 @@ const VERDICTS = {
     health: 'warning',
     says: 'replicas with different targets, which only one of them scrapes',
     remedy:
-      'Give each pair, and each Prometheus shard, its own value of the cluster label. If they are one pair, compare their service discovery.',
+      'Give each pair, and each Prometheus shard, its own value of the cluster label. If they are one pair, compare their service discovery. The targets that only a standby has are left out, unless dedup.fill_new_targets is set.',
   },
   'clock ahead': { health: 'warning', says: 'a replica whose clock is ahead', remedy: 'Fix the sender’s clock.' },
   flapping: {

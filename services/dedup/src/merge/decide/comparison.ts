@@ -88,7 +88,10 @@ export class Comparison {
   /** The time of the source's last scrape with data, and those of all the new replica's. */
   readonly #dataMs: number = -Infinity;
   readonly #answeredMs = new Set<number>();
-  /** The newest timestamp in the new replica's requests that arrived at least a grace period ago, or −∞. */
+  /**
+   * The second newest timestamp in the new replica's requests that arrived at least a grace period ago, or −∞. The newest
+   * may have lost a queue at a restart.
+   */
   readonly #settledMs: number;
   readonly #mayOvertake: boolean;
   /** Whether the new replica has just sent a backlog, of which another queue may still have a part. */
@@ -117,7 +120,8 @@ export class Comparison {
     this.#skewMs = lagsMs.old + lagsMs.fresh + LATENCY_MS;
     const earlyMs = view.situation.nowMs - QUEUES_APART_MS;
     const settled = parts.filter(({ piece: { sent } }) => sent.replica === choice.replica && sent.arrivedMs <= earlyMs);
-    this.#settledMs = settled.reduce((newestMs, { untilMs }) => Math.max(newestMs, untilMs), -Infinity);
+    const [, secondMs = -Infinity] = [...new Set(settled.map(({ untilMs }) => untilMs))].sort((a, b) => b - a);
+    this.#settledMs = secondMs;
     this.#hasResumed = parts.some(
       ({ piece: { sent }, fromMs }) =>
         sent.replica === choice.replica && sent.arrivedMs > earlyMs && isBacklog(fromMs, sent.arrivedMs),

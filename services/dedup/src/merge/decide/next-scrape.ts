@@ -48,6 +48,7 @@ const WITH_ELECTED: readonly Row[] = [
 /** Another replica has it, and gives it back as soon as it can. */
 const WITH_STANDBY: readonly Row[] = [
   ['elected', (facts) => prefer(facts, facts.elected, facts.situation.elected)],
+  ['elected', (facts) => (awaitsFirstTurn(facts) ? 'wait' : undefined)],
   ['ended', endsOnElected],
   ['orphan', withdraw],
   ['stays', (facts) => prefer(facts, facts.source, facts.emitted.source)],
@@ -150,6 +151,13 @@ function isExpected({ emitted, copies, offers, situation, signs }: Facts, replic
   const newest = copies.get(replica)?.at(-1);
   const hasIt = newest?.kind === 'data' && newest.timeMs > emitted.lastMs - emitted.intervalMs / 2;
   return (hasIt || replica === emitted.source) && situation.clockMs <= dueMs(emitted.seenMs, emitted.intervalMs);
+}
+
+/** Nothing shows that the source has the same series as a newly elected replica, until that has had its first turn. */
+function awaitsFirstTurn({ emitted, situation }: Facts): boolean {
+  const { seenMs, intervalMs } = emitted;
+  if (seenMs >= situation.electedAtMs) return false;
+  return (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) < seenMs + intervalMs;
 }
 
 /** Takes the earliest offer once every replica has had its chance to fill the hole before it. */

@@ -1,5 +1,5 @@
 // Finds the scrape with which each replica could continue a cohort. It is pure.
-import { HOLE_INTERVALS, isFarAhead, QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 
 import { hasWaited } from '../deadline.ts';
 import { JITTER, shortestStepMs } from '../evidence/pace.ts';
@@ -71,17 +71,13 @@ function isUsable(question: Question, replica: string, scrape: Scrape): boolean 
 }
 
 /**
- * Checks whether the elected replica has sent a scrape as a standby that lies far beyond the output. A clock that was
- * ahead may have stamped it, until a later scrape has come since the election.
+ * Checks whether the elected replica has sent a scrape as a standby that follows a hole. A clock that was ahead may
+ * have stamped it, until a later scrape has come since the election.
  */
 function mayBlockItsReplica({ emitted, copies, situation }: Question, { timeMs, arrivedMs }: Scrape): boolean {
   const { elected, electedAtMs } = situation;
-  if (
-    arrivedMs >= electedAtMs ||
-    !emitted.isRunning ||
-    !isFarAhead(timeMs, emitted.lastMs + HOLE_INTERVALS * emitted.intervalMs)
-  )
-    return false;
+  const followsHole = emitted.isRunning && timeMs > emitted.lastMs + (HOLE_INTERVALS + JITTER) * emitted.intervalMs;
+  if (arrivedMs >= electedAtMs || !followsHole) return false;
   return copies.get(elected)?.some((later) => later.timeMs > timeMs && later.arrivedMs >= electedAtMs) !== true;
 }
 

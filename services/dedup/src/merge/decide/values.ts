@@ -110,8 +110,10 @@ export function isBehind(old: Values, fresh: Values, skewMs: number): boolean {
   const fromBefore = Math.abs(fresh.fellFrom - old.last + pace * (old.untilMs - fresh.fellAtMs));
   // A replica that was away when the source fell shows that reset only once it is back.
   const wasAway = fresh.fellFromMs < old.fellAtMs && old.last - fresh.last <= explained;
+  // One that falls from a value that the source has passed since its own reset has seen a second one.
+  const isSecond = fresh.fellFrom <= old.last && fresh.fellFrom < old.fellFrom / 2;
   const isShown = old.hasFallen
-    ? wasAway || fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS
+    ? !isSecond && (wasAway || fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS)
     : fromAfter < fromBefore || (pace > 0 && fresh.fellFrom > old.last + explained);
   return !fresh.hasFallen || isShown;
 }

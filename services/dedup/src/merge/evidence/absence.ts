@@ -117,7 +117,10 @@ function followsOutage(arrivals: readonly Arrival[], nowMs: number, { standbyMs 
 }
 
 function cadenceOf(arrivals: readonly Arrival[], elected: string): Cadence {
-  const standbyMs = usualPauseMs(arrivals.filter(({ replica }) => replica !== elected));
+  const isStandby = ({ replica }: Arrival): boolean => replica !== elected;
+  // A pause since the elected replica's last record may be an outage, and must not make itself look usual.
+  const earlier = arrivals.slice(0, arrivals.findLastIndex((arrival) => !isStandby(arrival)) + 1);
+  const standbyMs = usualPauseMs(earlier.filter(isStandby)) || usualPauseMs(arrivals.filter(isStandby));
   const electedMs = usualPauseMs(arrivals.filter(({ replica }) => replica === elected));
   return { electedMs: Number.isNaN(electedMs) ? standbyMs : electedMs, standbyMs };
 }

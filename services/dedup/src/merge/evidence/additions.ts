@@ -55,6 +55,8 @@ export class Additions {
       return goesOn ? 'left-out' : 'early';
     }
     if (rows.length === 0) {
+      // One copy cannot show whether the elected replica will come with other counters, as it does for `localhost`.
+      if (!view.situation.fillsNewTargets) return 'left-out';
       // The output forgets a removed target after some minutes, but the standby still shows that it is not new.
       await open.recent.cover(nowMs - NEW_MS - BREAK_MS, until);
       if ((open.recent.inventory.get(standby, key, nowMs)?.sinceMs ?? 0) <= nowMs - NEW_MS) return 'left-out';

@@ -7,7 +7,7 @@ import { isOwed, progressOf } from '../situation.ts';
 import { BATCHES_MS } from '../waits.ts';
 import { OwnReadings } from './own-readings.ts';
 import { firstOfEach, heldOf, type Picked, recordsOf, valueOf } from './picked.ts';
-import { mayFall } from './plain-way.ts';
+import { isAheadOfFill, mayFall } from './plain-way.ts';
 
 /** Who has sent some samples, and what is known of their counters. */
 export interface Supply {
@@ -50,13 +50,14 @@ export class CohortCounters {
 
   /** Returns those that follow the output without a false step. */
   async withoutSteps(picks: readonly Picked[], supply: Supply, intervalMs: number): Promise<readonly Picked[]> {
-    return this.#withoutFalseSteps(await this.#withoutDips(picks, supply, intervalMs), supply);
+    const kept = await this.#withoutFalseSteps(await this.#withoutDips(picks, supply, intervalMs), supply);
+    return this.#withoutLeapsFromAhead(kept);
   }
 
   /** Returns those of the elected replica's samples that may be released. */
   async withoutFalls(due: readonly Picked[]): Promise<readonly Picked[]> {
     const picks = await this.#withoutFalseSteps(due, this.#moment.elected);
-    return this.#withoutLower(picks, picks);
+    return this.#withoutLeapsFromAhead(await this.#withoutLower(picks, picks));
   }
 
   /** Leaves out the doubted samples that are below the output, unless the elected replica has seen their counter reset. */
@@ -113,8 +114,8 @@ export class CohortCounters {
   }
 
   /**
-   * A standby starts a counter only if the elected replica is not likely to come with other values of it. That is so if
-   * it does not know the target, or if the standby has taken over other counters of the scrape, which were compared.
+   * A standby starts a counter only if the elected replica will not come with other values of it. That is so if it has
+   * taken over other counters of the scrape, which were compared, or if it may add the whole target.
    */
   async #withoutNewCounters(picks: readonly Picked[], standby: string): Promise<readonly Picked[]> {
     const { view, elected } = this.#moment;
@@ -129,20 +130,20 @@ export class CohortCounters {
       timestampMs > reachedMs + stepMs || (own.get(row)?.timestampMs ?? Infinity) < timestampMs + stepMs;
     const inDoubt = new Set(fresh.filter(isInDoubt).map(({ row }) => row));
     const isCompared = picks.some((picked) => view.isLive(picked.row) && isCounter(picked));
-    const mayStart = !isElectedAway && (isCompared || this.#isUnknownToElected(standby));
+    const mayStart = !isElectedAway && (isCompared || this.#mayAddTarget(standby));
     const starting = fresh.filter(({ row }) => !mayStart || inDoubt.has(row));
     return without(picks, starting.filter(isCounter));
   }
 
-  /** Checks whether the elected replica has no `up` of the target, although a standby has scraped it again since. */
-  #isUnknownToElected(standby: string): boolean {
+  /** A standby may add guests, and with the operator's word a target whose `up` the elected replica still lacks. */
+  #mayAddTarget(standby: string): boolean {
     const { view, open, elected } = this.#moment;
     const { key } = this.#subject;
     const { inventory } = open.recent;
-    const { nowMs } = view.situation;
+    const { nowMs, fillsNewTargets } = view.situation;
     const theirs = inventory.get(standby, key, nowMs);
     if (theirs === undefined || inventory.get(elected.replica, upKeyOf(key), nowMs) !== undefined) return false;
-    return theirs.sent.isGuest || theirs.sent.arrivedMs >= theirs.sinceMs + BATCHES_MS;
+    return theirs.sent.isGuest || (fillsNewTargets && theirs.sent.arrivedMs >= theirs.sinceMs + BATCHES_MS);
   }
 
   /**
@@ -198,6 +199,15 @@ export class CohortCounters {
       return (mayResume(row) && own.fallsFalsely(reading)) || (mayLeap(row) && own.leaps(reading));
     });
     return this.#withoutCounters(picks, stepping);
+  }
+
+  /** Leaves out the values from before a reset that a fill has shown, if a wrong clock has put them after it. */
+  async #withoutLeapsFromAhead(picks: readonly Picked[]): Promise<readonly Picked[]> {
+    const doubted = picks.filter(({ piece, at }) => isAheadOfFill(this.#moment, piece, at));
+    if (doubted.length === 0) return picks;
+    const own = this.#readingsOf(this.#moment.elected.replica, doubted);
+    const leaping = doubted.filter((picked) => own.lacksReset({ row: picked.row, value: valueOf(picked) }));
+    return this.#withoutCounters(picks, leaping);
   }
 
   /** Returns the elected replica's waiting samples that a plain tracker has forwarded. */

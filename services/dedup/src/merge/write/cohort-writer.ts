@@ -13,6 +13,7 @@ import type { Listed } from '../sent/listed.ts';
 import type { Piece } from '../sent/piece.ts';
 import {
   type Arrival,
+  isBacklog,
   isOwed,
   mayReorder,
   electedHeldFromMs,
@@ -222,8 +223,12 @@ export class CohortWriter {
   takesMarkersOf(sent: Arrival): boolean {
     const { view } = this.#moment;
     if (isOwed(view.situation, sent)) return true;
+    const isOld = (row: number): boolean => isBacklog(view.table.lastMs(row), view.table.seenMs(row));
     this.#hasOwnTimestamps ??=
-      hasOwnTimestamps(this.#before, view.scrapeIntervalMs(this.#key)) || hasRepeats(this.#cohort);
+      hasOwnTimestamps(this.#before, view.scrapeIntervalMs(this.#key)) ||
+      // The cohort's newest time may be that of such a marker, which hides how old its samples are.
+      view.kindsOf(this.#key, this.#cohort).rows.some((row) => view.isRunning(row) && isOld(row)) ||
+      hasRepeats(this.#cohort);
     return !this.#hasOwnTimestamps;
   }
 
@@ -276,7 +281,8 @@ export class CohortWriter {
   }
 
   /** Returns the samples that may be emitted, oldest first. Of two with one timestamp, the first to arrive is first. */
-  #pick({ replica, fromMs, untilMs, afterMs, arrivedFromMs }: Take, { source }: Emitted): readonly Picked[] {
+  #pick({ replica, fromMs, untilMs, afterMs, arrivedFromMs }: Take, emitted: Emitted): readonly Picked[] {
+    const { source, intervalMs } = emitted;
     const { view } = this.#moment;
     const { table, situation } = view;
     const { copies } = this.#cohort;
@@ -294,6 +300,9 @@ export class CohortWriter {
     const isElected = replica === situation.elected;
     const owedFromMs = Math.max(electedHeldFromMs(situation), situation.electedAtMs);
     const startsFromMs = isElected ? Math.min(arrivedFromMs, owedFromMs) : arrivedFromMs;
+    // A standby that resumes a series shuts out what the elected replica still has of it, so it leaves no hole.
+    const resumes = (row: number, timeMs: number): boolean =>
+      !isElected && view.isLive(row) && timeMs > afterMs && timeMs > table.lastMs(row) + intervalMs;
     const picks: Picked[] = [];
     const unpicked = new Set<number>();
     let replacedMs: number | undefined;
@@ -319,7 +328,8 @@ export class CohortWriter {
           (view.isRunning(row)
             ? (timeMs > afterMs || isWaiting) &&
               (!isStale || source === replica || (isWaiting && view.sourceOf(row) === replica))
-            : sent.arrivedMs >= startsFromMs && timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
+            : (sent.arrivedMs >= startsFromMs || resumes(row, timeMs)) &&
+              timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
         if (isTaken) picks.push({ sent, row, timestampMs, isStale, piece, at });
       }
     }
@@ -328,7 +338,10 @@ export class CohortWriter {
     // A series joins a replica only if that still has it. One that both have dropped may be the old version of another.
     const continued = new Set(picks.filter(({ timestampMs }) => timestampMs >= fromMs).map(({ row }) => row));
     const isAbandoned = (row: number): boolean =>
-      !continued.has(row) && !unpicked.has(row) && view.isRunning(row) && view.sourceOf(row) !== replica;
+      !continued.has(row) &&
+      !unpicked.has(row) &&
+      (view.isRunning(row) || (!isElected && view.isLive(row))) &&
+      view.sourceOf(row) !== replica;
     return picks.filter(({ row }) => !isAbandoned(row));
   }
 }

@@ -63,6 +63,12 @@ export class OwnReadings {
     );
   }
 
+  /** Checks whether a value continues an earlier reading, although the output has fallen below that since. */
+  lacksReset({ row, value }: Omit<Reading, 'timestampMs'>): boolean {
+    const before = this.#readings.get(row)?.findLast(({ timestampMs }) => timestampMs < this.#table.lastMs(row));
+    return before !== undefined && this.#table.value(row) < before.value && before.value <= value;
+  }
+
   /** Returns the fastest rise between two readings, per millisecond. */
   #paceOf(row: number): number {
     const readings = this.#readings.get(row) ?? [];

@@ -33,6 +33,18 @@ export function mayFall(view: OutputView, piece: Piece, at: number): boolean {
   return piece.timestampMs(at) - view.table.lastMs(row) <= CLOCKS_APART_MS;
 }
 
+/** Checks whether a timestamp that is far ahead follows a fill, so that nothing tells which value was read first. */
+export function isAheadOfFill({ view, elected }: Moment, piece: Piece, at: number): boolean {
+  if (piece.timeMs(at) === piece.timestampMs(at)) return false;
+  const source = view.sources.get(view.table.source(piece.row(at)));
+  return source?.epoch === elected.epoch && source.replica !== elected.replica;
+}
+
+/** Checks whether a sample may make a counter fall or leap, for those who have no other values to compare. */
+function mayStep(moment: Moment, piece: Piece, at: number): boolean {
+  return mayFall(moment.view, piece, at) || isAheadOfFill(moment, piece, at);
+}
+
 /**
  * Checks whether a sample of the elected replica goes out once it has waited enough. It does, unless another replica's
  * scrape stands in its place. The caller sees to it that no counter falls.
@@ -45,11 +57,12 @@ export function followsOutput(view: OutputView, piece: Piece, at: number, known:
   const isRunning = view.isRunning(row);
   const isOwn = view.sourceOf(row) === sent.replica;
   if (distanceMs <= 0 || view.isAheadOnStandby(sent, timestampMs)) return false;
+  // In a plain stream, the times that would show another replica's scrape in its place may be wrong.
+  if (view.situation.isPlain && !piece.isStale(at)) return true;
   if (!isRunning && timestampMs < known.replacedMs) return false;
   if (piece.isStale(at)) return isRunning || isOwn;
-  // The output of a series that has had holes shows too long an interval, and so may the only replica of a plain stream.
-  const shownMs = view.situation.isPlain ? NaN : known.intervalMs;
-  const intervalMs = Math.min(view.table.intervalMs(row) || Infinity, shownMs || Infinity);
+  // The output of a series that has had holes shows too long an interval.
+  const intervalMs = Math.min(view.table.intervalMs(row) || Infinity, known.intervalMs || Infinity);
   return !(isRunning && !isOwn && intervalMs !== Infinity && distanceMs < intervalMs / 2);
 }
 
@@ -134,7 +147,7 @@ async function emitRecords(
   isWaitingIn: IsWaitingIn,
   maxSamples: number,
 ): Promise<{ readonly samples: number; readonly until: number }> {
-  const { open, reader, view, options } = moment;
+  const { open, reader, options } = moment;
   let samples = 0;
   for await (const { sent, entry } of reader.fetch(records)) {
     const places = placesIn(sent, (key) => isWaitingIn(sent, key));
@@ -142,11 +155,11 @@ async function emitRecords(
       () => [...open.decoded.cut(sent, places, entry && reader.decode(entry))],
       options.clock,
     );
-    const hasLower = pieces.some((piece) =>
-      Array.from({ length: piece.length }).some((_, at) => mayFall(view, piece, at)),
+    const isInDoubt = pieces.some((piece) =>
+      Array.from({ length: piece.length }).some((_, at) => mayStep(moment, piece, at)),
     );
-    if (entry !== undefined && hasLower) reader.keep(entry);
-    const isCounter = await reader.countersOf(hasLower ? [sent] : []);
+    if (entry !== undefined && isInDoubt) reader.keep(entry);
+    const isCounter = await reader.countersOf(isInDoubt ? [sent] : []);
     if (entry !== undefined) samples += emitRecord(moment, { sent, entry, pieces }, isCounter);
     if (samples >= maxSamples) return { samples, until: sent.offset + 1 };
   }
@@ -169,7 +182,7 @@ function emitRecord(
     const known = { replacedMs: view.replacedMs(piece.key), intervalMs: view.scrapeIntervalMs(piece.key) };
     for (let at = 0; at < piece.length; at++) {
       if (!followsOutput(view, piece, at, known)) continue;
-      if (mayFall(view, piece, at) && isCounter(sent, piece.position(at))) continue;
+      if (mayStep(moment, piece, at) && isCounter(sent, piece.position(at))) continue;
       table.record(piece.row(at), piece.timestampMs(at), piece.value(at), piece.isStale(at));
       target.note(piece.timeMs(at), !piece.isStale(at), origin);
       positions.push(piece.position(at));

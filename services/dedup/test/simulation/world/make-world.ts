@@ -50,7 +50,8 @@ export function makeWorld(seed: number): World {
   const twisted = twist(new Random(seed ^ 0x7157), cluster, beginMs);
   const jump = jumpOf(seed, new Random(seed ^ 0xc10c), beginMs, stories.includes('clock-jump'));
   durationMs = Math.max(durationMs, (jump?.untilMs ?? 0) + 60_000 + QUIET_END_MS);
-  return { seed, stories, twist: twisted, durationMs, partitions, clusters, outages, jump };
+  const fillsNewTargets = stories.includes('unknown-target') && twisted !== 'own-target';
+  return { seed, stories, twist: twisted, durationMs, partitions, clusters, outages, jump, fillsNewTargets };
 }
 
 /** A pinned replica's timestamps come out even if they are far ahead, so that is outside the promise. */

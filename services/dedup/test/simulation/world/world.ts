@@ -6,6 +6,8 @@ export interface World {
   readonly twist: string | undefined;
   readonly durationMs: number;
   readonly partitions: number;
+  /** The operator sets this where a replica lacks a target, unless some target has each replica's own counters. */
+  readonly fillsNewTargets: boolean;
   readonly clusters: readonly Cluster[];
   /** The times at which Tandem takes no requests. */
   readonly outages: readonly TimeRange[];
