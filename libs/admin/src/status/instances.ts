@@ -25,7 +25,7 @@ export interface Instances {
 
 export interface InstanceSeries extends ReportedSeries {
   readonly instance: Instance;
-  /** The time since a counter grew, which is infinite if it never has. No clock skew affects it. */
+  /** The time since a counter grew or an info series appeared, or else infinite. No clock skew affects it. */
   readonly quietMs: number;
 }
 

@@ -33,7 +33,10 @@ interface Reading {
   readonly counters: Map<string, { readonly value: number; readonly grewAtMs: number }>;
 }
 
-/** Reads the reported metrics, and gives each counter a rate, so that a single report tells how the stream flows. */
+/**
+ * Reads the reported metrics, and gives each counter a rate, so that a single report tells how the stream flows. A
+ * series of an info metric grows once, when it appears.
+ */
 export class MetricSampler {
   readonly #metrics: Pick<Metrics, 'read'>;
   readonly #names: readonly string[];
@@ -56,12 +59,13 @@ export class MetricSampler {
     const counters: Reading['counters'] = new Map();
     this.#readings = [...earlier, { atMs, counters }];
     const withRate = (name: string, { labels, value }: SeriesValue): ReportedSeries => {
-      if (!name.endsWith('_total') || value === 0) return { labels, value, perSecond: 0, grewAtMs: 0 };
+      const isInfo = name.endsWith('_info');
+      if (!(isInfo || name.endsWith('_total')) || value === 0) return { labels, value, perSecond: 0, grewAtMs: 0 };
       const key = name + JSON.stringify(labels);
       const before = last?.counters.get(key);
       const grewAtMs = before?.value === value ? Math.min(before.grewAtMs, atMs) : atMs;
       counters.set(key, { value, grewAtMs });
-      if (first === undefined) return { labels, value, perSecond: 0, grewAtMs };
+      if (isInfo || first === undefined) return { labels, value, perSecond: 0, grewAtMs };
       const base = first.counters.get(key)?.value ?? 0;
       const increase = value < base ? value : value - base;
       return { labels, value, perSecond: increase / Math.max(1, (atMs - first.atMs) / 1000), grewAtMs };

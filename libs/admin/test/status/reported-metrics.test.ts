@@ -28,3 +28,19 @@ test('only the cheap collectors run', async () => {
     { series: [{ value: 7, perSecond: 0 }] },
   ]);
 });
+
+test('a series of an info metric has the time at which it appeared', async () => {
+  const metrics = registry();
+  const name = 'tandem_rollup_rule_files_info';
+  const { files } = metrics.instruments({ files: gauge({ name, help: 'h', labels: ['hash'] }) });
+  const sampler = new MetricSampler(metrics, 0);
+  const withHash = async (hash: string, atMs: number): Promise<unknown> => {
+    files.reset();
+    files.set({ hash }, 1);
+    return (await sampler.sample(atMs))[0]?.series[0];
+  };
+  expect(await withHash('old', 3000)).toEqual({ labels: { hash: 'old' }, value: 1, perSecond: 0, grewAtMs: 3000 });
+  expect(await withHash('old', 6000)).toMatchObject({ grewAtMs: 3000 });
+  expect(await withHash('new', 9000)).toMatchObject({ grewAtMs: 9000 });
+  expect(await withHash('old', 12_000)).toMatchObject({ grewAtMs: 12_000 });
+});

@@ -1,4 +1,5 @@
 import type { Instance } from '@tandem/admin/status/instances';
+import { SILENT_AFTER_MS } from '@tandem/admin/status/rate-history';
 import type { Finding } from '@tandem/api/common';
 import { unpackRules } from '@tandem/rollup/setup';
 
@@ -31,7 +32,9 @@ function twoThatDiffer(
   instances: readonly Instance[],
   metric: Parameters<typeof seriesOf>[1],
 ): readonly [Instance, Instance] | undefined {
-  const byHash = Map.groupBy(seriesOf(instances, metric), ({ labels }) => labels['hash'] ?? '');
+  // The others follow a reload at their next look at the log, and tell of it only in their next report.
+  const settled = seriesOf(instances, metric).filter(({ quietMs }) => quietMs >= SILENT_AFTER_MS);
+  const byHash = Map.groupBy(settled, ({ labels }) => labels['hash'] ?? '');
   // The threads of one process take over a reload one after the other.
   const [one, other] = new Set(Array.from(byHash.values(), ([first]) => first?.instance));
   return one === undefined || other === undefined ? undefined : [one, other];

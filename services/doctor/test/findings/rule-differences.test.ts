@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import type { Instance } from '@tandem/admin/status/instances';
 import { instanceOf } from '@tandem/admin/test/reports';
 
@@ -41,4 +41,17 @@ test('files that differ are a warning while all instances run the same rules', (
   expect(ruleDifferenceFindings([reading('one'), reading('two')])).toMatchObject([
     { health: 'warning', remedy: expect.stringMatching(/http:..one and http:..two/u) },
   ]);
+});
+
+describe.each(['tandem_rollup_rules_info', 'tandem_rollup_rule_files_info'])('a new hash in %s', (metric) => {
+  const since = (hash: string, seconds: number): Instance =>
+    instanceOf({ [metric]: [{ labels: { hash }, quiet: seconds }] }, { id: hash, url: `http://${hash}` });
+
+  test.each<[string, readonly Instance[], number]>([
+    ['is no finding while the others may yet report it', [since('old', 600), since('new', 14)], 0],
+    ['is a finding once they have had the time', [since('old', 600), since('new', 15)], 1],
+    ['hides no difference between the others', [since('new', 0), since('old', 600), since('older', 900)], 1],
+  ])('%s', (_, instances, findings) => {
+    expect(ruleDifferenceFindings(instances)).toHaveLength(findings);
+  });
 });
