@@ -1,5 +1,5 @@
 import { LogError } from '../../log-error.ts';
-import type { TopicDifference, TopicMismatch, TopicOutcome } from '../../log.ts';
+import { CONFIGURED_PARTITIONS, type TopicDifference, type TopicMismatch, type TopicOutcome } from '../../log.ts';
 import type { TopicSettings } from '../../topics.ts';
 import { retryOrFail } from '../cluster/cluster.ts';
 import { BrokerError, isTransient } from '../wire/errors.ts';
@@ -17,6 +17,8 @@ import {
 
 const UNKNOWN_TOPIC = 3;
 const TOPIC_ALREADY_EXISTS = 36;
+const INVALID_PARTITIONS = 37;
+const INVALID_REPLICATION_FACTOR = 38;
 /** Kafka's config source for a per-topic override. */
 const DYNAMIC_TOPIC_CONFIG = 1;
 
@@ -98,11 +100,12 @@ export class KafkaTopicAdmin {
       const controller = await this.#cluster.controller();
       const { topicErrors } = await controller.call('CreateTopics', { topics: requests, timeout: this.#timeoutMs });
       const results = new Map(topicErrors.map((entry) => [entry.topic, entry]));
-      for (const { name } of topics) {
+      for (const topic of topics) {
+        const { name } = topic;
         const { errorCode = 0, errorMessage = null } = results.get(name) ?? {};
         if (errorCode === 0) outcomes.set(name, 'created');
         else if (errorCode === TOPIC_ALREADY_EXISTS) outcomes.set(name, 'exists');
-        else if (!isTolerated(errorCode)) throw refusal(`create topic "${name}"`, errorCode, errorMessage);
+        else if (!isTolerated(errorCode)) throw creationRefusal(topic, errorCode, errorMessage);
       }
     });
     return outcomes;
@@ -175,6 +178,20 @@ export class KafkaTopicAdmin {
       throw error;
     }
   }
+}
+
+/** Names the key that the brokers object to. A provider that prescribes the factor says so only in its text. */
+function creationRefusal(topic: TopicSettings, code: number, message: string | null): Error {
+  const action = `create topic "${topic.name}"`;
+  const reason = message ?? new BrokerError(code).message;
+  if (code === INVALID_REPLICATION_FACTOR || /replication.factor/iu.test(reason)) {
+    const key = 'stream.kafka.replication_factor';
+    const factor = topic.replicationFactor === undefined ? `without ${key}` : `with ${key} ${topic.replicationFactor}`;
+    return refusal(`${action} ${factor}`, code, reason);
+  }
+  if (code === INVALID_PARTITIONS)
+    return refusal(`${action} with ${topic.partitions} partitions (${CONFIGURED_PARTITIONS})`, code, reason);
+  return refusal(action, code, message);
 }
 
 /** Lets any answer of the brokers pass that a retry would not change. */
