@@ -1,8 +1,10 @@
+import type { ProblemList } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 /** An expected failure, not a bug. A command ends with its message and exit code, and the console shows the message. */
-export class CommandExit extends Error {
+export class CommandExit extends Error implements ProblemList {
   override readonly name: string = 'CommandExit';
+  readonly listsProblems = true;
   readonly exitCode: number;
 
   /** The command line or the configuration is invalid. */

@@ -1,6 +1,6 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import { useSmallBufferPool } from '@tandem/runtime/buffers';
-import { describeError, remedyOf, TandemError } from '@tandem/runtime/errors';
+import { describeErrorInLines, remedyOf, TandemError } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 const [command, ...argv] = process.argv.slice(2);
@@ -15,7 +15,7 @@ try {
     process.exitCode = error.exitCode;
   } else {
     const remedy = error instanceof TandemError ? remedyOf(error) : undefined;
-    process.stderr.write(`tandem: ${describeError(error)}\n${remedy === undefined ? '' : `${remedy}\n`}`);
+    process.stderr.write(`tandem: ${describeErrorInLines(error)}\n${remedy === undefined ? '' : `${remedy}\n`}`);
     process.exitCode = EXIT_CODES.failed;
   }
 }

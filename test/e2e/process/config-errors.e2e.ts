@@ -1,10 +1,11 @@
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { freePort, runTandem, tempDir } from '@tandem/testing';
+import { freePort, launchTandem, runTandem, tempDir, until } from '@tandem/testing';
 
 import { writeConfig } from '../../harness/stage/backend.ts';
 
@@ -17,6 +18,8 @@ dedup:
 web:
   listen_adress: :9460
 `;
+
+const ROUTES = 'route: { receiver: a }\nreceivers: [{ name: a }]\n';
 
 describe('an invalid configuration', () => {
   const commands = ['up', 'ingest', 'dedup', 'forward', 'topics create', 'check config'];
@@ -65,6 +68,28 @@ describe('an invalid configuration', () => {
     expect(exit.code).toBeGreaterThan(0);
   });
 
+  test.each([
+    ['up', 'web: { config_file: two.yml }', 'one: 1\ntwo: 2\n'],
+    ['check config', 'web: { config_file: two.yml }', 'one: 1\ntwo: 2\n'],
+    ['up', 'alerts: { config_file: two.yml }', `one: 1\ntwo: 2\n${ROUTES}`],
+    ['check config', 'alerts: { config_file: two.yml }', `one: 1\ntwo: 2\n${ROUTES}`],
+  ])('tandem %s with %s gives each problem a line', async (command, config, text) => {
+    await writeFile(join(folder.path, 'two.yml'), text);
+    // Only a first start ends at an invalid alertmanager.yml.
+    const file = await writeConfig(folder, `${config}\nstorage: { path: ${randomUUID()} }`);
+    const { output } = await runTandem([...command.split(' '), `--config.file=${file}`], { cwd: folder.path });
+    expect(output.match(/two\.yml:\d.*/gu)).toEqual([
+      expect.stringMatching(/^two\.yml:1:1: field one not found[\w ]*$/u),
+      expect.stringMatching(/^two\.yml:2:1: field two not found[\w ]*$/u),
+    ]);
+  });
+
+  test('a line of the log keeps several problems apart', async () => {
+    const file = await writeConfig(folder, 'one: 1\ntwo: 2\n');
+    const { output } = await runTandem(['alerts', `--tandem.config-file=${file}`], { cwd: folder.path });
+    expect(output).toContain(`unknown key \\"one\\"; ${file}:2:1: unknown key`);
+  });
+
   test('a busy port is named, with the flag that changes it', async () => {
     await writeConfig(folder, '');
     const port = await freePort();
@@ -93,6 +118,30 @@ describe('an invalid configuration', () => {
     const command = await runTandem(['upp'], { cwd: folder.path });
     expect(command.output).toMatch(/unknown command 'upp'/);
     expect(command.exit.code).toBe(2);
+  });
+});
+
+describe('a Kafka that cannot be reached', () => {
+  const configOfClosedPort = async (): Promise<string> =>
+    `stream: { driver: kafka, kafka: { brokers: ['127.0.0.1:${await freePort()}'], request_timeout: 1s } }`;
+
+  test('is one error of a command', async () => {
+    const file = await writeConfig(folder, await configOfClosedPort());
+    const { exit, output } = await runTandem(['topics', 'create', `--config.file=${file}`], { cwd: folder.path });
+    expect(output.match(/ECONNREFUSED/gu)).toHaveLength(1);
+    expect(exit.code).toBe(1);
+  });
+
+  test('is one warning of a service that starts', async () => {
+    const tandem = await launchTandem({ command: 'ingest', config: await configOfClosedPort(), untilReady: false });
+    try {
+      await until(() => tandem.process.output.text.includes('waiting for the log'), { what: 'the wait for the log' });
+      expect(tandem.process.output.text.match(/level=warn.*Kafka.*/gu)).toEqual([
+        expect.stringContaining('ECONNREFUSED'),
+      ]);
+    } finally {
+      await tandem.stop();
+    }
   });
 });
 

@@ -2,7 +2,7 @@ import type { TLSSocket } from 'node:tls';
 
 import { changedKeys } from '@tandem/runtime/config';
 import { readTextFile } from '@tandem/runtime/config/text-file';
-import { describeError, TandemError } from '@tandem/runtime/errors';
+import { describeError, type ProblemList, TandemError } from '@tandem/runtime/errors';
 import {
   type Certificates,
   type CertificateSource,
@@ -29,6 +29,14 @@ interface WebFileOptions {
 interface Loaded {
   readonly config: WebConfig;
   readonly certificates: CertificateSource;
+}
+
+class InvalidWebFileError extends TandemError implements ProblemList {
+  readonly listsProblems = true;
+
+  constructor(file: string, problems: readonly string[]) {
+    super('TANDEM_SERVER_WEB_CONFIG', `cannot use "${file}": ${problems.join('\n')}`);
+  }
 }
 
 /**
@@ -116,11 +124,13 @@ export class WebFile {
     const { tls, users } = loaded.config;
     // A file that is half written, or a template's loop over nothing, would let everybody in.
     if (this.#basicAuth.hasUsers && users === undefined) {
-      throw invalidFileError(this.#file, 'it has no users; to remove all of them, write "basic_auth_users: {}"');
+      throw new InvalidWebFileError(this.#file, [
+        'it has no users; to remove all of them, write "basic_auth_users: {}"',
+      ]);
     }
     const before = this.#config.tls;
     if (wantsTls(tls) !== wantsTls(before) || clientPolicyOf(tls).requests !== clientPolicyOf(before).requests) {
-      throw invalidFileError(this.#file, 'turning TLS or client certificates on or off requires a restart');
+      throw new InvalidWebFileError(this.#file, ['turning TLS or client certificates on or off requires a restart']);
     }
     return loaded;
   }
@@ -152,14 +162,14 @@ export class WebFile {
 /** @throws {TandemError} if the file is invalid, the certificate or key is unreadable, or they do not match */
 function load(file: string): Loaded {
   const outcome = parseWebConfig(file, readText(file));
-  if (!outcome.ok) throw invalidFileError(file, outcome.problems.join('\n'));
+  if (!outcome.ok) throw new InvalidWebFileError(file, outcome.problems);
   const { config } = outcome;
   const certificates = certificatesOf(config.tls);
   try {
     if (wantsTls(config.tls)) checkUsable(config.tls, certificates.current());
     return { config, certificates };
   } catch (error) {
-    throw invalidFileError(file, `tls_server_config: ${describeError(error)}`);
+    throw new InvalidWebFileError(file, [`tls_server_config: ${describeError(error)}`]);
   }
 }
 
@@ -169,8 +179,4 @@ function readText(file: string): string {
   } catch (cause) {
     throw new TandemError('TANDEM_SERVER_WEB_CONFIG', `cannot read "${file}"`, { cause });
   }
-}
-
-function invalidFileError(file: string, problems: string): TandemError {
-  return new TandemError('TANDEM_SERVER_WEB_CONFIG', `cannot use "${file}": ${problems}`);
 }

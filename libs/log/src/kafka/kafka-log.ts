@@ -1,6 +1,6 @@
 import { NO_LOGGER, throttleLogger } from '@tandem/runtime/telemetry';
 
-import { LogError, messageOf } from '../log-error.ts';
+import { LogError } from '../log-error.ts';
 import type {
   CommittedProgress,
   JoinRequest,
@@ -92,8 +92,9 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
       await log.close();
       throw error;
     }
-    const cause = messageOf(error);
-    (options.logger ?? NO_LOGGER).warn({ brokers: options.brokers.join(','), cause }, 'Kafka cannot be reached yet');
+    // The first use of the log gives the cause. A service logs that at once, but a command only when it gives up.
+    if (options.failReads === true)
+      options.logger?.warn({ brokers: options.brokers.join(',') }, 'Kafka cannot be reached yet');
   }
   return log;
 }

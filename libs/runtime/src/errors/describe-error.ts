@@ -5,21 +5,57 @@ const MAX_LENGTH = 2000;
 const CREDENTIALS = /(\w[\w+.-]*:\/\/[^\s/:@]*):[^\s/@]*@/gu;
 const AUTHORIZATION = /\b(bearer|basic)\s+[\w.~+/=-]{8,}/giu;
 
+/** An error whose message has one problem on each line. A line break in any other message is only a space. */
+export interface ProblemList extends Error {
+  readonly listsProblems: true;
+}
+
 /**
  * Describes an error and its causes in one line of at most 2000 characters, such as `cannot read "x": cannot connect:
- * connect ECONNREFUSED 127.0.0.1:9092`. It skips a cause that its parent's message already ends with, masks URL
- * passwords and authorization values, and never throws.
+ * connect ECONNREFUSED 127.0.0.1:9092`. It skips a cause that its parent's message already quotes, masks URL passwords
+ * and authorization values, and never throws. Semicolons keep the problems of a {@link ProblemList} apart.
  */
 export function describeError(error: unknown): string {
+  return shorten(inOneLine(describeErrorInLines(error)));
+}
+
+/** Like {@link describeError}, for a terminal: each problem of a {@link ProblemList} has a line. */
+export function describeErrorInLines(error: unknown): string {
   const parts: string[] = [];
   let current: unknown = error;
   for (let depth = 0; depth < MAX_DEPTH && current !== undefined && current !== null; depth++) {
-    const text = textOf(current);
-    const previous = parts.at(-1);
-    if (text !== '' && previous?.endsWith(text) !== true) parts.push(text);
+    const text = linesOf(current).join('\n');
+    if (text !== '' && !quotes(inOneLine(parts.at(-1) ?? ''), inOneLine(text))) parts.push(text);
     current = causeOf(current);
   }
-  return shorten(mask((parts.join(': ') || String(error)).replaceAll(/\s+/gu, ' ').trim()));
+  return (parts.join(': ') || String(error))
+    .split('\n')
+    .map((line) => shorten(mask(line)))
+    .join('\n');
+}
+
+function linesOf(value: unknown): readonly string[] {
+  const text = textOf(value);
+  return (isProblemList(value) ? text.split('\n') : [text])
+    .map((line) => line.replaceAll(/\s+/gu, ' ').trim())
+    .filter((line) => line !== '');
+}
+
+function isProblemList(value: unknown): boolean {
+  try {
+    return value instanceof Error && 'listsProblems' in value;
+  } catch {
+    return false;
+  }
+}
+
+function inOneLine(lines: string): string {
+  return lines.replaceAll('\n', '; ');
+}
+
+/** Advice in brackets may follow the cause. */
+function quotes(message: string, cause: string): boolean {
+  return message.endsWith(cause) || message.includes(`: ${cause} (`);
 }
 
 /** Masks URL passwords and bearer or basic credentials. */

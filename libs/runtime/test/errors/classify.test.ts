@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { classify, describeError, type ErrorClass, TandemError } from '../../src/errors/index.ts';
+import { classify, describeError, describeErrorInLines, type ErrorClass, TandemError } from '../../src/errors/index.ts';
 
 const ERROR_CLASSES = [
   'input',
@@ -84,6 +84,21 @@ describe('describeError', () => {
     );
     expect(describeError(new Error('cannot append: disk full', { cause: new Error('disk full') }))).toBe(
       'cannot append: disk full',
+    );
+  });
+
+  test('does not repeat a cause that is followed by advice', () => {
+    const error = new Error('cannot connect: Closed connection (check TLS)', { cause: new Error('Closed connection') });
+    expect(describeError(error)).toBe('cannot connect: Closed connection (check TLS)');
+  });
+
+  test('keeps the problems of a list apart, and does not repeat a list that is quoted', () => {
+    const list = Object.assign(new Error('a.yml:1: one\na.yml:2: two'), { listsProblems: true });
+    expect(describeErrorInLines(new Error('cannot load', { cause: list }))).toBe(
+      'cannot load: a.yml:1: one\na.yml:2: two',
+    );
+    expect(describeError(new Error(`cannot load: ${describeError(list)}`, { cause: list }))).toBe(
+      'cannot load: a.yml:1: one; a.yml:2: two',
     );
   });
 

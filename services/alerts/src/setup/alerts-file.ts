@@ -56,13 +56,17 @@ export function validateAlertsConfig(
   seen?: SeenFiles,
 ): readonly string[] {
   if (alerts.config_file === undefined) return [];
+  const refusal = (problems: readonly unknown[]): CommandExit =>
+    CommandExit.usage(problems.map((problem) => `alerts.config_file: ${describeError(problem)}`).join('\n'));
+  const checked = checkAlertsFile(alerts.config_file, 'default', seen);
+  const { config, problems, templateProblems, warnings } = checked;
+  if (config === undefined || !isUsable(checked)) throw refusal([...problems, ...templateProblems]);
   try {
-    const { config, warnings } = readAlertsConfigFile(alerts.config_file, 'default', seen);
     checkIntegrations(config);
-    return warnings;
   } catch (error) {
-    throw CommandExit.usage(`alerts.config_file: ${describeError(error)}`);
+    throw refusal([error]);
   }
+  return warnings;
 }
 
 /** Opens the receivers and their certificates without connecting. @throws {TandemError} if one is unusable */

@@ -508,7 +508,8 @@ const ROWS: readonly Row[] = [
   },
   {
     metrics: ['tandem_config_last_reload_successful', 'alertmanager_config_last_reload_successful'],
-    when: isZero,
+    // A start that has refused a file sets these too, and has a finding of its own.
+    when: (series) => isZero(series) && seriesOf([series.instance], 'tandem_config_refused_at_start').length === 0,
     health: 'warning',
     problem: () => 'The last reload failed, so the files are not what runs.',
     remedy: MEND_FILES,

@@ -235,6 +235,7 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['relabeling that drops all', { ...running({ ...UNHEARD, tandem_ingest_relabel_dropped_samples_total: lately({}) }), ...SILENT_PAIR }, 'failing: Samples arrive, but ingest.relabel_configs drop all of them.'],
   ['a start on the last good files', running({ tandem_config_refused_at_start: [{ value: 1, labels: { files: 'rules', runs: 'last-good' } }] }), 'failing: The files of rules were invalid at the start, so their last good version runs.'],
   ['a start without a service', running({ tandem_config_refused_at_start: [{ value: 1, labels: { files: 'alerts', runs: 'nothing' } }] }), 'failing: Tandem runs without alerts, whose files were invalid at its start.'],
+  ['a refused start, which also counts as a failed reload', running({ tandem_config_refused_at_start: [{ labels: { files: 'alerts', runs: 'nothing' } }], tandem_config_last_reload_successful: [{ value: 0 }] }), 'failing: Tandem runs without alerts, whose files were invalid at its start.'],
   ['a failed reload', running({ tandem_config_last_reload_successful: [{ value: 0 }] }), 'warning: The last reload failed, so the files are not what runs.'],
   ['an alerts service that is away', { errors: { alerts: 'refused' } }, 'warning: The alerts cannot be counted.'],
   ['the log away', { instances: [{ ...instanceOf(FLOWING), isSilent: true }], problem: { kind: 'away', message: 'm' }, errors: { pairs: 'm' }, ...SILENT_PAIR }, 'failing: The log cannot be reached.'],

@@ -2,7 +2,7 @@ import { CommandExit } from '@tandem/admin/command-exit';
 import { validateAlertsConfig } from '@tandem/alerts/setup';
 import { hasRuleSets, readRules, SetPlanner } from '@tandem/rule-sources';
 import { printConfig } from '@tandem/runtime/config';
-import { describeError } from '@tandem/runtime/errors';
+import { describeErrorInLines } from '@tandem/runtime/errors';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import { loadConfig } from '../setup/config/load.ts';
@@ -26,7 +26,7 @@ export async function checkConfig(
   const warnings = [...loaded.warnings, ...validateAlertsConfig(loaded.config)];
   const logger = createLogger({ level: 'error', format: 'logfmt' });
   const security = await securityOf(loaded.config, logger).catch((error: unknown) => {
-    throw CommandExit.usage(describeError(error));
+    throw CommandExit.usage(describeErrorInLines(error));
   });
   warnings.push(...(security?.warnings ?? []));
   readRules(loaded.config, {
