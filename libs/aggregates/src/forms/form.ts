@@ -38,7 +38,7 @@ export const MISFITS = {
   },
   mixed: {
     problem: 'it mixes floats, exponential histograms or custom buckets, which cannot be added up',
-    remedy: 'Give its targets the same settings for histograms.',
+    remedy: 'Give its scrape targets the same settings for histograms.',
   },
   twin: {
     problem: 'one of its series has the labels that an aggregate would have',
