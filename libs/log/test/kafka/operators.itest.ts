@@ -39,6 +39,11 @@ describeWith('what operators do to a cluster', () => {
 
   const topicOf = (name: string): TopicSettings => ({ name, partitions: 1, policy: 'delete', maxRecordBytes: 1e6 });
 
+  test('a replication factor above the number of brokers is refused by its key', async () => {
+    const topic = { ...topicOf(`${uniquePrefix('copies')}t`), replicationFactor: 99 };
+    await expect(open().createTopics([topic])).rejects.toThrow('with stream.kafka.replication_factor 99: ');
+  });
+
   test('added partitions get no owner, so the members share those in use', async () => {
     const log = open();
     const topic = `${uniquePrefix('added')}t`;
