@@ -157,6 +157,7 @@ export class Notices {
     const annotations = {
       summary: `No ${activity.isAgent === true ? 'agent' : 'replica'} of cluster ${cluster} is sending samples.`,
       description: `Tandem last heard from it at about ${new Date(heardAtMs).toISOString()}. Its alerts stay as they were, and no new ones fire. If it is gone for good, or goes on without "up", retire it with "tandem ha retire". If the name is only a label of some scrape targets, add it to dedup.names.labels.`,
+      runbook: runbookLink(SILENT_CLUSTER_ALERT, settings.externalUrl),
     };
     const notice = {
       id,
@@ -186,6 +187,11 @@ export function builtInAt(
     isLate: false,
     isDeadMansSwitch: false,
   };
+}
+
+/** Returns the address of a built-in alert's entry in the runbook, which the console serves. */
+export function runbookLink(alertName: string, externalUrl: string): string {
+  return `${externalUrl}/docs/runbook.md#${alertName.toLowerCase()}`;
 }
 
 /** Whether the built-in alert fires for a cluster, or will if its silence goes on. */

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { type NotifierConfig, notifierKeys } from './config.ts';
 import { Destinations } from './destinations.ts';
 import { NOTIFIER_METRICS } from './metrics.ts';
-import { builtInAt, type Notice } from './notices.ts';
+import { builtInAt, type Notice, runbookLink } from './notices.ts';
 import type { NotifierSettings } from './settings.ts';
 import { discoveriesOf, hasOtherDestinations, type TermOptions } from './term.ts';
 
@@ -59,12 +59,12 @@ export class TroubleSender {
       unlabelledTenant: tenant,
       clusterLabelOf: () => '',
     };
-    const notices = troubles.map((trouble) => this.#noticeOf(trouble, tenant));
+    const notices = troubles.map((trouble) => this.#noticeOf(trouble, tenant, externalUrl));
     this.#firedAtMs = new Map(notices.map(({ id, firedAtMs }) => [id, firedAtMs]));
     this.#destinations.send(notices, settings);
   }
 
-  #noticeOf({ labels, annotations }: Trouble, tenant: string): Notice {
+  #noticeOf({ labels, annotations }: Trouble, tenant: string, externalUrl: string): Notice {
     const id = JSON.stringify(labels);
     const nowMs = this.#options.clock.now();
     return {
@@ -72,7 +72,9 @@ export class TroubleSender {
       id,
       tenant,
       labels: labelsOf(Object.entries(labels)),
-      annotations: labelsOf(Object.entries(annotations)),
+      annotations: labelsOf(
+        Object.entries({ ...annotations, runbook: runbookLink(labels['alertname'] ?? '', externalUrl) }),
+      ),
       page: () => '#/system',
       firedAtMs: Math.min(this.#firedAtMs.get(id) ?? nowMs, nowMs),
     };

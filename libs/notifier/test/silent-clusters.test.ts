@@ -33,6 +33,13 @@ describe('a cluster that stops sending', () => {
     expect(rig.changes.slice(2)).toEqual([`220 firing ${SILENT}`, '322 expired Watchdog,eu']);
   });
 
+  test('links to its entry in the runbook', async () => {
+    const rig = rigWithSilence();
+    await rig.run(230);
+    const value = `${rig.settings.externalUrl}/docs/runbook.md#tandemclustersilent`;
+    expect(rig.posts[0]?.alert.annotations).toContainEqual({ name: 'runbook', value });
+  });
+
   test('has its alerts resolved once it counts as gone', async () => {
     const rig = rigWithSilence();
     await evaluateUntil(rig, 900, [DISK]);

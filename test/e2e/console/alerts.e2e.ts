@@ -236,4 +236,16 @@ describeWithBrowser('the alerts pages of tandem up', () => {
     const response = await postJson(`${tandem.url}/api/v1/console/${path}`, body);
     expect([response.status, await response.text()]).toEqual([400, expect.stringContaining(error)]);
   });
+
+  test('leads from one of Tandem’s own alerts to its entry in the runbook', async () => {
+    const { page } = browser;
+    const annotations = { runbook: 'docs/runbook.md#tandemnostandby' };
+    await postAlerts(tandem.url, [{ labels: { alertname: 'TandemNoStandby' }, annotations }]);
+    const [alert] = (await get('alerts?filter=alertname="TandemNoStandby"')) as { fingerprint: string }[];
+    await browser.open(`#/alerts/${alert?.fingerprint ?? ''}`);
+    const link = page.getByRole('region', { name: 'State' }).getByRole('link', { name: 'Runbook' });
+    const [runbook] = await Promise.all([page.context().waitForEvent('page'), link.click()]);
+    expect(await runbook.locator('h3:target').innerText()).toBe('TandemNoStandby');
+    await runbook.close();
+  });
 });

@@ -101,6 +101,20 @@ export function testInstalledTandem(user: User, commit: () => string): void {
     expect(statuses).toEqual([200, 200, 200]);
   });
 
+  test('serves the runbook, with an entry for each link of the alerts', async () => {
+    const rules = files().filter((file) => file.endsWith('tandem-ha/deploy/prometheus/tandem.rules.yml'));
+    const anchors =
+      rules
+        .map(read)
+        .join('')
+        .match(/(?<=runbook: docs\/runbook\.md#)\w+/gu) ?? [];
+    const { server, url } = await user.start(['up', '--config.file=tandem.yaml']);
+    const page = await (await fetch(`${url}/docs/runbook.md`)).text();
+    await server.stop();
+    expect(anchors).not.toEqual([]);
+    expect(anchors.filter((anchor) => !page.includes(` id="${anchor}"`))).toEqual([]);
+  });
+
   test('serves the console, in less than 200 kB compressed', async () => {
     const { server, url } = await user.start(['up', '--config.file=tandem.yaml']);
     const page = await (await fetch(`${url}/`)).text();

@@ -22,9 +22,12 @@ afterAll(async () => {
   await Promise.all([pager.stop(), folder.remove()]);
 });
 
-test('one request of a cluster over the limit pages, without any rule', async () => {
+test('one request of a cluster over the limit pages without any rule, and links to the runbook', async () => {
   for (const cluster of ['admitted', 'dropped'])
     await write(tandem.url, { metric: 'up', cluster, replica: 'a', timestampsMs: [Date.now()] });
   await pager.untilTold({ alertname: 'TandemTooManyClusters', tenant: 'anonymous' });
   expect(pager.alerts).toHaveLength(1);
+  const { port, pathname, hash } = new URL(pager.alerts[0]?.annotations['runbook'] ?? '');
+  expect([port, hash]).toEqual([new URL(tandem.url).port, '#tandemtoomanyclusters']);
+  expect(await (await fetch(tandem.url + pathname)).text()).toContain(' id="tandemtoomanyclusters"');
 });

@@ -93,6 +93,7 @@ test('the link of an alert from a separate rollup leads to the console', async (
   try {
     expect(alone).toContain('Start "tandem console"');
     await until(async () => (await fetch(rollup.url)).url === `${viewer.url}/`, { what: 'the redirect' });
+    expect((await fetch(`${rollup.url}/docs/runbook.md`)).url).toBe(`${viewer.url}/docs/runbook.md`);
   } finally {
     await Promise.all([rollup.stop(), viewer.stop()]);
     await folder.remove();

@@ -7,6 +7,7 @@ import { LoopbackServer, readBody } from './loopback-server.ts';
 interface PagedAlert {
   readonly status: string;
   readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
 }
 
 /** Receives Tandem's webhook notifications, and keeps their alerts for a test to read. */

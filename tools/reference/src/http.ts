@@ -203,6 +203,14 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
   },
   {
     method: 'GET',
+    path: '/docs/runbook.md',
+    by: 'alerts, console',
+    answer:
+      'Serves [the runbook](../runbook.md) as HTML, to those who may open the console. The other pages of this manual ' +
+      'are under `/docs/` too, each at its path in the package.',
+  },
+  {
+    method: 'GET',
     path: '/api/v1/console/views/{name}',
     by: 'alerts, console',
     answer:

@@ -9,7 +9,7 @@ Writes are remote write and OTLP, also under the paths of the stores that sender
   {{- $_ := set $writes . "Exact" -}}
 {{- end -}}
 {{- dict
-  "console" (dict "/" "Exact" "/console" "Prefix" "/api/v1/console" "Prefix")
+  "console" (dict "/" "Exact" "/console" "Prefix" "/api/v1/console" "Prefix" "/docs" "Prefix")
   "alerts" (dict "/api/v2" "Prefix")
   "postedAlerts" (dict "/api/v2/alerts" "Exact")
   "writes" $writes

@@ -91,6 +91,13 @@ function routesOf(offers: readonly Offer[], { externalUrl, routePrefix }: Consol
       if (typeof offered === 'string') return { status: 403, headers: HEADERS, body: `${offered}\n` };
       return { status: 200, headers: { ...HEADERS, 'content-type': type }, body: await read(name, offered.scope) };
     };
+  const manual: Handler = async (request) => {
+    const offered = offerFor(request);
+    if (typeof offered === 'string') return { status: 403, headers: HEADERS, body: `${offered}\n` };
+    const body = await (await import('./manual.ts')).manualPage(request.path.slice(`${routePrefix}/docs/`.length));
+    if (body === undefined) return { status: 404, headers: HEADERS, body: 'the manual has no such page\n' };
+    return { status: 200, headers: { ...HEADERS, 'content-type': 'text/html; charset=utf-8' }, body };
+  };
   const call =
     (method: 'view' | 'action' | 'events'): Handler =>
     async (request) => {
@@ -103,6 +110,7 @@ function routesOf(offers: readonly Offer[], { externalUrl, routePrefix }: Consol
     };
   const routes: readonly Route[] = [
     ...FILES.map(([path, name, type]): Route => ({ method: 'GET', path, handler: file(name, type) })),
+    { method: 'GET', path: '/docs/*', handler: manual },
     { method: 'GET', path: '/api/v1/console/events', handler: call('events') },
     { method: 'GET', path: '/api/v1/console/views/:name', handler: call('view') },
     { method: 'POST', path: '/api/v1/console/views/:name', handler: call('view'), maxBodyBytes: MAX_BODY_BYTES },

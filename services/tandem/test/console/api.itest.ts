@@ -163,6 +163,7 @@ describe('the console', () => {
     for (const where of actionPaths()) expect((await ask(where, post('{}', headers))).status).toBe(403);
     expect((await ask('/api/v2/status', { headers })).status).toBe(403);
     expect((await ask('/', { headers })).status).toBe(403);
+    expect((await ask('/docs/runbook.md', { headers })).status).toBe(403);
     expect(await scope({ headers: signedIn('operator') })).toBe('all');
   });
 
@@ -170,7 +171,7 @@ describe('the console', () => {
     const headers =
       'Content-Security-Policy: default-src *, X-Frame-Options: sameorigin, Strict-Transport-Security: max-age=60';
     await start('web: { config_file: $DIR/web.yml }', { 'web.yml': `http_server_config: { headers: { ${headers} } }` });
-    for (const where of ['/', '/console/app.js', `${API}/views/session`, `${API}/views/nothing`]) {
+    for (const where of ['/', '/console/app.js', '/docs/runbook.md', `${API}/views/session`, `${API}/views/nothing`]) {
       expect(Object.fromEntries((await ask(where)).headers)).toMatchObject({
         'content-security-policy': expect.stringMatching(/^default-src 'none';.*frame-ancestors 'none'$/u),
         'x-frame-options': 'DENY',

@@ -78,6 +78,19 @@ describeWith('the Helm chart', () => {
     expect(await rulesWith({ enabled: false, file: RULES })).toEqual([]);
   });
 
+  const EXTERNAL = { web: { external_url: 'https://example.org/tandem/' } };
+
+  test.each<[string, object, string]>([
+    ['web.external_url', { config: EXTERNAL }, 'https://example.org/tandem/'],
+    ['an Ingress', { ingress: { enabled: true, hosts: ['tandem.example.org'] } }, 'http://tandem.example.org/'],
+    ['no console', { config: { ...EXTERNAL, console: { mode: 'disabled' } } }, ''],
+    ['an address from a variable', { config: { web: { external_url: 'https://${HOST}/' } } }, ''],
+    ['a file of the user’s', { config: EXTERNAL, prometheusRule: { file: RULES } }, ''],
+  ])('links the alerts to the runbook, given %s', async (_, values, base) => {
+    const [rule] = ofKind(await render({ values: { prometheusRule: ON, ...values } }), 'PrometheusRule');
+    expect(rule?.spec).toEqual(parse(RULES.replaceAll('runbook: docs/', `runbook: ${base}docs/`)));
+  });
+
   test.each([
     ['team/tandem', 'mirror.example.org/team/tandem:1'],
     ['registry.example.org/tandem', 'registry.example.org/tandem:1'],

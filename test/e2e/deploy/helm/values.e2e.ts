@@ -185,7 +185,7 @@ describeWith('the values of the Helm chart', () => {
   });
 
   describe('for the Ingress', () => {
-    const CONSOLE = ['/', '/api/v1/console', '/console'];
+    const CONSOLE = ['/', '/api/v1/console', '/console', '/docs'];
     const hosts = ['*.example.com', 'tandem.example.org'];
     const to = (service: string, paths: string[]) => paths.map((path) => `${path} ${service}`);
 

@@ -8,6 +8,8 @@ import { RULES_FILE } from './installation.ts';
 
 const CASES_FILE = RULES_FILE.replace(/yml$/, 'test.yml');
 const RUNBOOK = new URL('../../../../docs/runbook.md', import.meta.url);
+/** Its table lists the alerts that Tandem raises without a rule. */
+const BUILT_IN_PAGE = new URL('../../../../docs/rules/alerting-rules.md', import.meta.url);
 
 function find(file: string | URL, pattern: RegExp): readonly string[] {
   return [...new Set(readFileSync(file, 'utf8').match(pattern))];
@@ -28,7 +30,7 @@ describeWith('the alerting rules', () => {
     expect(alerts).not.toEqual([]);
     expect(find(CASES_FILE, /(?<=alertname: )\w+(?=.*exp_alerts: \[\])/g)).toEqual(alerts);
     expect(find(CASES_FILE, /(?<=alertname: )\w+(?=\n.*\n.*\n *- exp_labels)/g)).toEqual(alerts);
-    expect(find(RUNBOOK, /(?<=^### )\w+/gm)).toEqual(alerts);
+    expect(find(RUNBOOK, /(?<=^### )\w+/gm)).toEqual([...alerts, ...find(BUILT_IN_PAGE, /(?<=^\| `)Tandem\w+/gm)]);
     expect(find(RULES_FILE, /(?<=runbook\.md#)\w+/g)).toEqual(alerts.map((name) => name.toLowerCase()));
   });
 });

@@ -18,7 +18,7 @@ import { Acknowledge, Holder, TakeBack } from './acknowledge.tsx';
 import { StateOf } from './alert-group.tsx';
 import { EPISODE_COLUMNS, Notes } from './episodes.tsx';
 import { DecisionRow } from './notifications-tab.tsx';
-import { Annotations, isWebAddress, LinkedText, WebLink } from './texts.tsx';
+import { Annotations, isLink, isWebAddress, LinkedText, WebLink } from './texts.tsx';
 
 type Question = Readonly<Record<string, string>>;
 type Pairs = readonly (readonly [name: string, value: string, ...unknown[]])[];
@@ -77,7 +77,7 @@ function cut(text: string, length: number): string {
 }
 
 function runbookOf({ annotations }: AlertDetail): Annotation | undefined {
-  return annotations.find(([name, value]) => /^runbook/iu.test(name) && isWebAddress(value));
+  return annotations.find(([name, value]) => /^runbook/iu.test(name) && isLink(value));
 }
 
 function isSettled({ result, error }: Loaded<unknown>): boolean {

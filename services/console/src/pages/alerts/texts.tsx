@@ -1,4 +1,4 @@
-// Texts with links in them. They come from users, so nothing but an http or https address becomes a link.
+// Texts with links in them. They come from users, so only a web address or an entry of the runbook becomes a link.
 import type { Annotation } from '@tandem/api/alerts';
 import type { ComponentChildren, JSX } from 'preact';
 
@@ -7,6 +7,11 @@ import { Sentence } from '../../ui/times.tsx';
 
 export function isWebAddress(text: string): boolean {
   return /^https?:\/\/\S+$/iu.test(text) && URL.canParse(text);
+}
+
+/** Tandem's own alerting rules name their entry by its path, under which the console's server has the runbook. */
+export function isLink(value: string): boolean {
+  return isWebAddress(value) || /^docs\/runbook\.md#tandem[a-z]+$/u.test(value);
 }
 
 interface WebLinkProps {
@@ -34,13 +39,13 @@ export function LinkedText({ text }: { readonly text: string }): JSX.Element {
 
 /** The summary comes first, and needs no name. An annotation that is an address becomes a link with its name. */
 export function Annotations({ annotations }: { readonly annotations: readonly Annotation[] }): JSX.Element {
-  const place = ([name, value]: Annotation): number => (name === 'summary' ? 0 : 1 + Number(isWebAddress(value)));
+  const place = ([name, value]: Annotation): number => (name === 'summary' ? 0 : 1 + Number(isLink(value)));
   return (
     <>
       {annotations
         .toSorted((a, b) => place(a) - place(b))
         .map(([name, value]) =>
-          isWebAddress(value) ? (
+          isLink(value) ? (
             <WebLink key={name} to={value}>
               {name}
             </WebLink>
