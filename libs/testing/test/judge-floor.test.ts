@@ -110,6 +110,16 @@ test.each<[string, readonly SeriesRun[], readonly string[]]>([
     [],
   ],
   [
+    "a series is ended in a hole of its replica's, which is no longer than that of the election before",
+    [seriesOf('load', sent(['A', 0, 1], ['B', 45, 1], ['b', 60, 'stale'], ['B', 90, 1], ['B', 105, 1]))],
+    [],
+  ],
+  [
+    'a series is ended just after an election, although the new replica keeps its pace',
+    [seriesOf('load', sent(['A', 0, 1], ['B', 45, 1], ['a', 50, 'stale'], ['B', 60, 1], ['B', 75, 1]))],
+    ['foreign-marker'],
+  ],
+  [
     'a series is ended while its replica stays elected',
     [ENDED, seriesOf('new', [], sent(['b', 20, 1]))],
     ['foreign-marker'],

@@ -202,7 +202,10 @@ function* judgeMarkers({ plain, ours }: Kept, { run, target }: Surroundings): It
     if (next === undefined || from < 0 || wasDeposed(next, marker, target)) continue;
     const stepTo = (index: number): number =>
       (plain[index]?.timestampMs ?? NaN) - (plain[index - 1]?.timestampMs ?? NaN);
-    const paceMs = Math.max(stepTo(from) || 0, stepTo(at + 1) || 0);
+    // The tracker's hole at an election is not that replica's pace.
+    const ownStepTo = (index: number): number =>
+      plain[index]?.replica === plain[index - 1]?.replica ? stepTo(index) || 0 : 0;
+    const paceMs = Math.max(ownStepTo(from), ownStepTo(at + 1));
     const isUnbroken = (sample: Delivered, n: number): boolean =>
       !sample.stale && sample.replica === next.replica && (n === 0 || stepTo(from + n) <= HOLE_INTERVALS * paceMs);
     if (plain.slice(from, at + 1).every(isUnbroken))
