@@ -16,9 +16,16 @@ export function oldHeapBytes(): number {
   return mebibytes > 0 ? mebibytes * 1_048_576 : getHeapStatistics().heap_size_limit - YOUNG_BYTES;
 }
 
+/** A limit changes only when its container is resized, and each look reads several files. */
+const LIMIT_KEPT_MS = 10_000;
+let limit = { bytes: Infinity, readAtMs: -Infinity };
+
 /** Returns the memory limit of the container or of a cgroup above it, or else the memory of the machine. */
 export function containerBytes(): number {
-  return Math.min(cgroupMemoryBytes(), totalmem());
+  const nowMs = performance.now();
+  if (nowMs >= limit.readAtMs + LIMIT_KEPT_MS)
+    limit = { bytes: Math.min(cgroupMemoryBytes(), totalmem()), readAtMs: nowMs };
+  return limit.bytes;
 }
 
 /** Returns a function that tells whether the process, or this thread's heap, has little memory left. */

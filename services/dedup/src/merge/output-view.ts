@@ -208,10 +208,13 @@ export class OutputView {
 
   /** Returns the oldest timestamp that shows the interval of some live series. */
   historyMs(): number {
+    const { table, targets } = this;
     let oldestMs = Infinity;
-    for (const key of this.targets.all.keys()) {
-      for (let row = this.recent(key)?.firstRow ?? -1; row >= 0; row = this.targets.rowAfter(row)) {
-        if (this.isLive(row)) oldestMs = Math.min(oldestMs, this.table.oldestMs(row));
+    for (const key of targets.all.keys()) {
+      const firstRow = this.recent(key)?.firstRow ?? -1;
+      for (let row = firstRow, before = -1; row >= 0; before = row, row = targets.rowAfter(row)) {
+        if (before >= 0 && table.isAlike(row, before)) continue;
+        if (this.isLive(row)) oldestMs = Math.min(oldestMs, table.oldestMs(row));
       }
     }
     return oldestMs;
