@@ -7,7 +7,7 @@ import { isOwed, progressOf } from '../situation.ts';
 import { BATCHES_MS } from '../waits.ts';
 import { OwnReadings } from './own-readings.ts';
 import { firstOfEach, heldOf, type Picked, recordsOf, valueOf } from './picked.ts';
-import { isAheadOfFill, mayFall } from './plain-way.ts';
+import { followsFill, mayFall } from './plain-way.ts';
 
 /** Who has sent some samples, and what is known of their counters. */
 export interface Supply {
@@ -203,7 +203,9 @@ export class CohortCounters {
 
   /** Leaves out the values from before a reset that a fill has shown, if a wrong clock has put them after it. */
   async #withoutLeapsFromAhead(picks: readonly Picked[]): Promise<readonly Picked[]> {
-    const doubted = picks.filter(({ piece, at }) => isAheadOfFill(this.#moment, piece, at));
+    const doubted = picks.filter(
+      ({ piece, at, row, timestampMs }) => piece.timeMs(at) !== timestampMs && followsFill(this.#moment, row),
+    );
     if (doubted.length === 0) return picks;
     const own = this.#readingsOf(this.#moment.elected.replica, doubted);
     const leaping = doubted.filter((picked) => own.lacksReset({ row: picked.row, value: valueOf(picked) }));

@@ -7,7 +7,7 @@ import type { ReplicaRecord } from '../../replica-record.ts';
 import { hasWaited } from '../deadline.ts';
 import { type Moment, originOf } from '../moment.ts';
 import type { OutputView } from '../output-view.ts';
-import type { CounterFlags, Listed } from '../sent/listed.ts';
+import type { Listed } from '../sent/listed.ts';
 import { type Piece, placesIn } from '../sent/piece.ts';
 import { electedHeldFromMs, progressOf } from '../situation.ts';
 import { reportLost } from './emission.ts';
@@ -33,17 +33,14 @@ export function mayFall(view: OutputView, piece: Piece, at: number): boolean {
   return piece.timestampMs(at) - view.table.lastMs(row) <= CLOCKS_APART_MS;
 }
 
-/** Checks whether a timestamp that is far ahead follows a fill, so that nothing tells which value was read first. */
-export function isAheadOfFill({ view, elected }: Moment, piece: Piece, at: number): boolean {
-  if (piece.timeMs(at) === piece.timestampMs(at)) return false;
-  const source = view.sources.get(view.table.source(piece.row(at)));
+/** Checks whether a series' last sample is a standby's, which has filled a hole of the elected replica. */
+export function followsFill({ view, elected }: Moment, row: number): boolean {
+  const source = view.sources.get(view.table.source(row));
   return source?.epoch === elected.epoch && source.replica !== elected.replica;
 }
 
-/** Checks whether a sample may make a counter fall or leap, for those who have no other values to compare. */
-function mayStep(moment: Moment, piece: Piece, at: number): boolean {
-  return mayFall(moment.view, piece, at) || isAheadOfFill(moment, piece, at);
-}
+/** Tells whether a sample would be a false step if its series is a counter. */
+type MayStep = (piece: Piece, at: number) => boolean;
 
 /**
  * Checks whether a sample of the elected replica goes out once it has waited enough. It does, unless another replica's
@@ -105,8 +102,9 @@ export async function emitPlainTargets(moment: Moment, maxSamples: number): Prom
     const target = open.all.get(key);
     return target?.standing.kind === 'plain' && target.isUnsettled && sent.offset >= target.standing.until;
   };
+  const mayStep: MayStep = (piece, at) => mayFall(view, piece, at);
   const records = waiting.length === 0 ? [] : unpassedRecords(moment, electedHeldFromMs(view.situation), isWaitingIn);
-  const { samples, until } = await emitRecords(moment, records, isWaitingIn, maxSamples);
+  const { samples, until } = await emitRecords(moment, records, { isWaitingIn, mayStep }, maxSamples);
   for (const target of targets) {
     if (until === Infinity || !target.isUnsettled) open.all.delete(target.key);
     else target.standing = { kind: 'plain', until };
@@ -120,17 +118,24 @@ export async function emitAllWaiting(
   keys: ReadonlySet<number>,
   { fromMs, untilMs }: { readonly fromMs: number; readonly untilMs: number },
 ): Promise<void> {
-  const { situation } = moment.view;
+  const { view } = moment;
+  const { situation } = view;
   const isWaitingIn = (sent: Listed, key: number): boolean => sent.arrivedMs < untilMs && keys.has(key);
+  // A clock may be wrong, so no timestamp shows that a value was read after a fill.
+  const mayStep: MayStep = (piece, at) => {
+    const row = piece.row(at);
+    const isInDoubt = piece.timeMs(at) !== piece.timestampMs(at) || piece.value(at) < view.table.value(row);
+    return mayFall(view, piece, at) || (isInDoubt && view.isRunning(row) && followsFill(moment, row));
+  };
   const records = unpassedRecords(moment, fromMs, isWaitingIn);
   if (progressOf(situation, situation.elected)?.mayOvertake !== true) {
-    await emitRecords(moment, records, isWaitingIn, Infinity);
+    await emitRecords(moment, records, { isWaitingIn, mayStep }, Infinity);
     return;
   }
   // Its requests may have overtaken each other. None was scraped after it came, whatever a wrong clock says.
   const scrapedMs = ({ newestMs, arrivedMs }: Listed): number => Math.min(newestMs, arrivedMs);
   for (const sent of records.toSorted((a, b) => scrapedMs(a) - scrapedMs(b)))
-    await emitRecords(moment, [sent], isWaitingIn, Infinity);
+    await emitRecords(moment, [sent], { isWaitingIn, mayStep }, Infinity);
 }
 
 type IsWaitingIn = (sent: Listed, key: number) => boolean;
@@ -144,7 +149,7 @@ function unpassedRecords({ open, elected }: Moment, fromMs: number, isWaitingIn:
 async function emitRecords(
   moment: Moment,
   records: readonly Listed[],
-  isWaitingIn: IsWaitingIn,
+  { isWaitingIn, mayStep }: { readonly isWaitingIn: IsWaitingIn; readonly mayStep: MayStep },
   maxSamples: number,
 ): Promise<{ readonly samples: number; readonly until: number }> {
   const { open, reader, options } = moment;
@@ -155,12 +160,11 @@ async function emitRecords(
       () => [...open.decoded.cut(sent, places, entry && reader.decode(entry))],
       options.clock,
     );
-    const isInDoubt = pieces.some((piece) =>
-      Array.from({ length: piece.length }).some((_, at) => mayStep(moment, piece, at)),
-    );
+    const isInDoubt = pieces.some((piece) => Array.from({ length: piece.length }).some((_, at) => mayStep(piece, at)));
     if (entry !== undefined && isInDoubt) reader.keep(entry);
     const isCounter = await reader.countersOf(isInDoubt ? [sent] : []);
-    if (entry !== undefined) samples += emitRecord(moment, { sent, entry, pieces }, isCounter);
+    const isStep: MayStep = (piece, at) => mayStep(piece, at) && isCounter(sent, piece.position(at));
+    if (entry !== undefined) samples += emitRecord(moment, { sent, entry, pieces }, isStep);
     if (samples >= maxSamples) return { samples, until: sent.offset + 1 };
   }
   return { samples, until: Infinity };
@@ -170,7 +174,7 @@ async function emitRecords(
 function emitRecord(
   moment: Moment,
   { sent, entry, pieces }: { readonly sent: Listed; readonly entry: ReplicaRecord; readonly pieces: readonly Piece[] },
-  isCounter: CounterFlags,
+  isStep: MayStep,
 ): number {
   const { view, elected, options, transaction, offset } = moment;
   const { table, targets, sources } = view;
@@ -181,8 +185,7 @@ function emitRecord(
     const target = targets.open(piece.key);
     const known = { replacedMs: view.replacedMs(piece.key), intervalMs: view.scrapeIntervalMs(piece.key) };
     for (let at = 0; at < piece.length; at++) {
-      if (!followsOutput(view, piece, at, known)) continue;
-      if (mayStep(moment, piece, at) && isCounter(sent, piece.position(at))) continue;
+      if (!followsOutput(view, piece, at, known) || isStep(piece, at)) continue;
       table.record(piece.row(at), piece.timestampMs(at), piece.value(at), piece.isStale(at));
       target.note(piece.timeMs(at), !piece.isStale(at), origin);
       positions.push(piece.position(at));
