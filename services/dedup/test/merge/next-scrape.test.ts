@@ -71,6 +71,7 @@ function decide({
       electedFromMs: 1000 * electedFrom,
       electedAtMs: 1000 * electedFrom,
       isPlain: false,
+      fillsNewTargets: false,
       mayLackRequest: true,
       waitMs: isPatient ? settings.windowMs : 10_000,
       awaitsBacklogs: isPatient,

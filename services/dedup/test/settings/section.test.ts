@@ -1,7 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
+import { clusterIdOf } from '@tandem/records';
 
 import { dedupSection, dedupSettings, labelsOfTenants, replicaLabelsOfTenants } from '../../src/index.ts';
-import { settingsDocument } from '../../src/settings/settings-document.ts';
+import { fillSettingsResolver } from '../../src/settings/output-settings.ts';
+import { readSettings, settingsDocument } from '../../src/settings/settings-document.ts';
 
 const ENVIRONMENT = { prefix: 'tandem.', spread: [], maxDecodedBytes: 1000, maxRecordBytes: 2000 };
 
@@ -119,6 +121,18 @@ describe('configuration', () => {
     expect(labelsOfTenants(dedupSection.parse({ labels }))()).toEqual(operator);
     expect(labelsOfTenants(dedupSection.parse({ labels, cluster_label: 'prometheus' }))()).toEqual(operator);
     expect(labelsOfTenants(dedupSection.parse({ overrides: [{ tenant: 't', labels }] }))('t')).toMatchObject(operator);
+  });
+
+  test('a standby adds targets where the operator has said so, and that survives the log', () => {
+    const config = dedupSection.parse({
+      fill_new_targets: true,
+      overrides: [{ cluster: 'own', fill_new_targets: false }],
+    });
+    const read = readSettings(settingsDocument(dedupSettings(config, ENVIRONMENT)).json);
+    if (typeof read === 'string') throw new Error(read);
+    const adds = (cluster: string): boolean | undefined =>
+      fillSettingsResolver(read)('anonymous', clusterIdOf('anonymous', cluster)).newTargets;
+    expect(['shared', 'own'].map(adds)).toEqual([true, false]);
   });
 
   test('the jitter may equal the update timeout', () => {

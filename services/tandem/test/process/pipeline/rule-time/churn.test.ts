@@ -7,6 +7,7 @@ import { Stage } from './stage.ts';
 
 const [ELECTED, STANDBY] = pair('c', 0, targets('x', 5, 0), batched) as [Queue, Queue];
 const BRIEF: Target = { metric: 'y', every: 15, offset: 20 };
+const ADDING = { fill_new_targets: true };
 
 test('the backdated markers of removed targets delay only the groups that select them', async () => {
   const removed = [31, 46, 61].map((from, offset): Target => {
@@ -26,7 +27,7 @@ test.each<[string, Queue, number]>([
   ['with a marker', { ...STANDBY, targets: [{ ...BRIEF, absent: [31, Infinity] }] }, 60],
   ['without one', { ...STANDBY, targets: [BRIEF], until: 31 }, 80],
 ])('a series that only the standby has, and that ends after one sample %s, is given up', async (_, queue, seconds) => {
-  const stage = stageOf([ELECTED, STANDBY, queue]);
+  const stage = stageOf([ELECTED, STANDBY, queue], ADDING);
   await stage.run(async () => {
     await stage.passTo(seconds, 5);
     await within(stage, 'xs', 15)();
@@ -35,7 +36,7 @@ test.each<[string, Queue, number]>([
 });
 
 test('a series that only the standby has is waited for once dedup has seen it', async () => {
-  const stage = stageOf([ELECTED, STANDBY, { ...STANDBY, targets: [{ ...BRIEF, metric: 'x' }] }]);
+  const stage = stageOf([ELECTED, STANDBY, { ...STANDBY, targets: [{ ...BRIEF, metric: 'x' }] }], ADDING);
   await stage.run(async () => {
     await stage.passTo(110, 5);
     await stage.untilRecorded('xs', 50);
