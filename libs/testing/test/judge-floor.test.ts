@@ -35,6 +35,7 @@ function sent(...samples: readonly Sent[]): readonly Sent[] {
 const OF_SUCCESSOR = seriesOf('new', sent(['B', 45, 1, 48]), sent(['B', 15, 1, 46], ['B', 30, 1, 47]));
 
 const ENDED = seriesOf('old', sent(['A', 0, 1], ['A', 15, 1], ['b', 22, 'stale'], ['A', 30, 1]));
+const SLOWER = seriesOf('load', sent(['A', 0, 1], ['b', 20, 'stale'], ['A', 60, 1], ['A', 120, 1]));
 const RESET_OFTEN = seriesOf('work_total', sent(['A', 0, 1000], ['b', 15, 16_000], ['b', 30, 16_100]));
 
 /** Tandem has ended it at 18 s, and its replica's next sample is late. */
@@ -109,16 +110,9 @@ test.each<[string, readonly SeriesRun[], readonly string[]]>([
     [ENDED, seriesOf('new', sent(['B', 20, 1]))],
     [],
   ],
-  [
-    "a series is ended in a hole of its replica's, which is no longer than that of the election before",
-    [seriesOf('load', sent(['A', 0, 1], ['B', 45, 1], ['b', 60, 'stale'], ['B', 90, 1], ['B', 105, 1]))],
-    [],
-  ],
-  [
-    'a series is ended just after an election, although the new replica keeps its pace',
-    [seriesOf('load', sent(['A', 0, 1], ['B', 45, 1], ['a', 50, 'stale'], ['B', 60, 1], ['B', 75, 1]))],
-    ['foreign-marker'],
-  ],
+  ['a series is ended between samples that may have a longer interval', [SLOWER], ['foreign-marker']],
+  ['a series is ended in a hole, and its interval is known to stay', [{ ...SLOWER, keepsInterval: true }], []],
+  ['a series is ended although it keeps its known interval', [{ ...ENDED, keepsInterval: true }], ['foreign-marker']],
   [
     'a series is ended while its replica stays elected',
     [ENDED, seriesOf('new', [], sent(['b', 20, 1]))],

@@ -192,7 +192,7 @@ function fallsBehindMs({ series, ours }: Kept, { timestampMs, arrivedMs, replica
 }
 
 /** A series that the elected replica continues at its own pace gets nobody else's stale marker. */
-function* judgeMarkers({ plain, ours }: Kept, { run, target }: Surroundings): Iterable<Finding> {
+function* judgeMarkers({ series, plain, ours }: Kept, { run, target }: Surroundings): Iterable<Finding> {
   const { clocksApartMs = 0 } = run;
   for (const marker of ours) {
     if (!marker.stale || marker.source?.isElected === true) continue;
@@ -202,10 +202,8 @@ function* judgeMarkers({ plain, ours }: Kept, { run, target }: Surroundings): It
     if (next === undefined || from < 0 || wasDeposed(next, marker, target)) continue;
     const stepTo = (index: number): number =>
       (plain[index]?.timestampMs ?? NaN) - (plain[index - 1]?.timestampMs ?? NaN);
-    // The tracker's hole at an election is not that replica's pace.
-    const ownStepTo = (index: number): number =>
-      plain[index]?.replica === plain[index - 1]?.replica ? stepTo(index) || 0 : 0;
-    const paceMs = Math.max(ownStepTo(from), ownStepTo(at + 1));
+    const shownMs = Math.max(stepTo(from) || 0, stepTo(at + 1) || 0);
+    const paceMs = series.keepsInterval === true ? Math.min(shownMs, series.intervalMs) : shownMs;
     const isUnbroken = (sample: Delivered, n: number): boolean =>
       !sample.stale && sample.replica === next.replica && (n === 0 || stepTo(from + n) <= HOLE_INTERVALS * paceMs);
     if (plain.slice(from, at + 1).every(isUnbroken))

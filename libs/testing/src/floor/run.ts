@@ -33,6 +33,8 @@ export interface SeriesRun {
   readonly isUp: boolean;
   /** The longest distance between two of its samples when nothing fails. */
   readonly intervalMs: number;
+  /** True if that interval is known to stay the same. A longer distance may otherwise be a new interval. */
+  readonly keepsInterval?: boolean;
   /** Both lists are in the order of arrival. */
   readonly delivered: readonly Delivered[];
   readonly stored: readonly Stored[];

@@ -70,7 +70,8 @@ export function catchUpAfter(before: CatchUp | undefined, request: RequestTimes)
   if (reachedMs <= before.reachedMs) {
     // An idle queue can end the pause with a fresh request, before those that waited.
     if (before.isInDoubt && hasUp && isUnusual) return { ...before, isInDoubt: false };
-    const isOvertaken = isLate && hasUp && nowMs < before.resumedMs + OVERTAKEN_MS && !isCatchingUp(before, nowMs);
+    const wasKept = newestMs < before.resumedMs && nowMs < before.resumedMs + OVERTAKEN_MS;
+    const isOvertaken = isLate && hasUp && wasKept && !isCatchingUp(before, nowMs);
     return isOvertaken ? { ...before, ...catchingUp, untilMs: before.resumedMs + OVERTAKEN_MS } : before;
   }
   const pauseMs = receivedAtMs - before.reachedMs - before.delayMs;

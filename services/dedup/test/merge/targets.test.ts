@@ -135,6 +135,22 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
     expect(output.get('high@api')?.[0]?.at).toBe(115);
   });
 
+  test('a series that begins after an overtaken request does not hold its target back', async () => {
+    const shows = (at: number): Shown => ({ requests_total: at, ...(at > 130 && { errors_total: 1 }) });
+    const withUp = (request: Request): Request => ({
+      ...request,
+      points: [...request.points, ['up@api', Math.floor(request.at), 1]],
+    });
+    const backlog = (request: Request): Request => {
+      if (request.at < 110) return request;
+      if (request.replica === 'b') return { ...request, at: 193 + request.at / 1000 };
+      return { ...request, at: Math.floor(request.at) === 123 ? 192 : 190 + request.at / 1000 };
+    };
+    const requests = [...scraped('a', shows), ...scraped('b', shows)].filter(({ at }) => at < 190);
+    const output = await merge(requests.map(withUp).map(backlog), SETTINGS, takeovers, 14);
+    expect(valuesOf(output.get('requests_total@api')).slice(-6)).toEqual([108, 123, 138, 153, 168, 183]);
+  });
+
   test('a counter that has no name of one does not fall where the clocks differ', async () => {
     const shows = (fails: number) => (at: number) => (at === fails ? 'down' : { xact_commit: 8e7 + 100 * at });
     const output = await run(scraped('a', shows(258), { ahead: -18 }), scraped('b', shows(-1)));

@@ -314,6 +314,25 @@ describe('a target that only the standby has', () => {
   });
 });
 
+test.each([
+  [100, 125],
+  [115, 125],
+  [115, 140],
+  [130, 140],
+  [115, 152],
+])("a rolling restart does not mix the replicas' own counters (standby down from %i to %i s)", async (from, until) => {
+  const stops = { a: [150, 168], b: [from, until] } as const;
+  const shows: Loop['shows'] = (replica, at) => {
+    const [, startedAt] = stops[replica];
+    // Most of a process' work is done at its start.
+    return [['cpu_seconds_total', {}, (replica === 'a' ? 40 : 45) + (at > startedAt ? at - startedAt : at) / 2]];
+  };
+  const loop = { labels: { job: 'prometheus', instance: 'localhost' }, every: 15, phases: { a: 4, b: 9 }, shows };
+  const { stored, sent } = await play({ seconds: 280, loops: [...background(), loop], stops }, 2);
+  const times = (all: readonly Stored[]): unknown => named(all, 'cpu_seconds_total').map(({ at }) => at);
+  expect(times(stored)).toEqual(times(sent.a));
+});
+
 test('an exporter whose pod has moved is never there twice, also while the standby has yet to fail', async () => {
   const info: readonly Line[] = [['pod_info', { pod: 'web' }, 1]];
   const job = 'state';

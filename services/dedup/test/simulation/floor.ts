@@ -44,6 +44,7 @@ export function pairRunsOf(world: World, { truths }: History, output: Output): r
         gain: COUNTER_GAIN,
         isUp: name.includes('/up{'),
         intervalMs: truth.interval.longestMs,
+        keepsInterval: true,
         delivered,
         stored,
       },

@@ -94,7 +94,9 @@ function routesOf(offers: readonly Offer[], { externalUrl, routePrefix }: Consol
   const manual: Handler = async (request) => {
     const offered = offerFor(request);
     if (typeof offered === 'string') return { status: 403, headers: HEADERS, body: `${offered}\n` };
-    const body = await (await import('./manual.ts')).manualPage(request.path.slice(`${routePrefix}/docs/`.length));
+    const page = request.path.slice(`${routePrefix}/docs/`.length);
+    if (page === '') return { status: 302, headers: { ...HEADERS, location: 'start/guide.md' }, body: '' };
+    const body = await (await import('./manual.ts')).manualPage(page);
     if (body === undefined) return { status: 404, headers: HEADERS, body: 'the manual has no such page\n' };
     return { status: 200, headers: { ...HEADERS, 'content-type': 'text/html; charset=utf-8' }, body };
   };

@@ -167,6 +167,11 @@ describe('the console', () => {
     expect(await scope({ headers: signedIn('operator') })).toBe('all');
   });
 
+  test('opens the manual at the guide', async () => {
+    await start('');
+    expect(await (await ask('/docs/')).text()).toContain('What is promised');
+  });
+
   test('keeps its own policy beside the configured headers', async () => {
     const headers =
       'Content-Security-Policy: default-src *, X-Frame-Options: sameorigin, Strict-Transport-Security: max-age=60';

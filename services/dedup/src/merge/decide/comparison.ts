@@ -8,7 +8,7 @@ import type { Part } from '../sent/part.ts';
 import type { Piece } from '../sent/piece.ts';
 import { isBacklog, isOfScrape, mayReorder } from '../situation.ts';
 import type { Choice } from './next-scrape.ts';
-import { isBehind, isFarBelow, Values } from './values.ts';
+import { isBehind, isFarBelow, isResetAlone, Values } from './values.ts';
 
 /** A request may take this long even where its timestamps do not show it. */
 const LATENCY_MS = 5000;
@@ -62,7 +62,7 @@ interface Witness {
   readonly sent: Listed;
   readonly position: number;
   readonly looksLikeCounter: boolean;
-  /** How its copies stand, if either has risen. One that `crosses` the other was higher at an earlier time. */
+  /** How its copies stand, if either has risen. One that `crosses` the other was higher at an earlier time, or was reset alone. */
   readonly distance: 'near' | 'crosses' | 'far' | undefined;
   readonly hasMoved: boolean;
   readonly isBehind: boolean;
@@ -85,6 +85,8 @@ export class Comparison {
   readonly #copies: readonly ('old' | 'fresh' | undefined)[];
   /** The clocks are no further apart than their timestamps are from the arrivals. */
   readonly #skewMs: number;
+  /** By how much the source's clock is ahead of the new replica's, as far as their quickest requests show. */
+  readonly #leadMs: number;
   /** The time of the source's last scrape with data, and those of all the new replica's. */
   readonly #dataMs: number = -Infinity;
   readonly #answeredMs = new Set<number>();
@@ -109,15 +111,20 @@ export class Comparison {
       sent.replica === emitted.source ? 'old' : sent.replica === choice.replica ? 'fresh' : undefined,
     );
     const lagsMs = { old: 0, fresh: 0 };
+    const leastLagsMs = { old: Infinity, fresh: Infinity };
     for (const [index, part] of parts.entries()) {
       const copy = this.#copies[index];
       for (const { timeMs, isStale } of part.stretches()) {
-        if (copy !== undefined) lagsMs[copy] = Math.max(lagsMs[copy], Math.abs(part.piece.sent.receivedAtMs - timeMs));
+        if (copy === undefined) continue;
+        const lagMs = part.piece.sent.receivedAtMs - timeMs;
+        lagsMs[copy] = Math.max(lagsMs[copy], Math.abs(lagMs));
+        leastLagsMs[copy] = Math.min(leastLagsMs[copy], lagMs);
         if (copy === 'old' && timeMs <= emitted.lastMs && !isStale) this.#dataMs = Math.max(this.#dataMs, timeMs);
         if (copy === 'fresh' && !isStale) this.#answeredMs.add(timeMs);
       }
     }
     this.#skewMs = lagsMs.old + lagsMs.fresh + LATENCY_MS;
+    this.#leadMs = leastLagsMs.fresh - leastLagsMs.old;
     const earlyMs = view.situation.nowMs - QUEUES_APART_MS;
     const settled = parts.filter(({ piece: { sent } }) => sent.replica === choice.replica && sent.arrivedMs <= earlyMs);
     const [, secondMs = -Infinity] = [...new Set(settled.map(({ untilMs }) => untilMs))].sort((a, b) => b - a);
@@ -288,6 +295,9 @@ export class Comparison {
     // Nothing depends on a fill, so it needs more than a guess to make a counter fall.
     const isElected = this.#move.choice.replica === this.#move.view.situation.elected;
     if (isFarBelow(old, fresh) || isFarBelow(fresh, old, isElected)) return 'far';
+    const { intervalMs } = this.#move.emitted;
+    if (isResetAlone(fresh, old, intervalMs, this.#leadMs) || isResetAlone(old, fresh, intervalMs, -this.#leadMs))
+      return 'crosses';
     return onlyRises && (this.#isAhead(old, fresh) || this.#isAhead(fresh, old)) ? 'crosses' : 'near';
   }
 

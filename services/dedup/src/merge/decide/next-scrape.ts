@@ -86,7 +86,8 @@ export function nextScrape(question: Question): Next {
 /**
  * Checks whether a scrape of a backlog has to wait for requests that it may have overtaken. Only one that is whole and
  * continues its cohort shows that none is missing. The cohort waits as a whole, or it would leave some series behind.
- * One that is new or uneven cannot show a hole, so it goes by the other cohorts of its stream.
+ * One that is new or uneven cannot show a hole, and neither can a series that begins, so those go by the other cohorts
+ * of the stream.
  *
  * @param known the cohort with the interval that the output shows
  */
@@ -96,13 +97,16 @@ export function mayHaveOvertaken(
   { replica, scrape }: Omit<Choice, 'reason'>,
 ): boolean {
   if (!scrape.isBacklog || !mayReorder(situation, replica)) return false;
-  const canShowHole = known.isRunning && known.isSteady && known.intervalMs > 0;
-  if (!canShowHole && !situation.mayLackRequest && situation.nowMs >= scrape.arrivedMs + BATCHES_MS) return false;
+  const continues =
+    known.isRunning &&
+    scrape.timeMs <= known.lastMs + HOLE_INTERVALS * known.intervalMs &&
+    scrape.samples >= known.series;
+  const showsHole = !continues && known.isRunning && known.isSteady && known.intervalMs > 0;
+  if (!showsHole && !situation.mayLackRequest && situation.nowMs >= scrape.arrivedMs + BATCHES_MS) return false;
   const scrapes = copies.get(replica) ?? [];
   const next = scrapes.find(({ timeMs }) => timeMs > scrape.timeMs);
-  const isWhole = scrape.samples >= Math.max(known.series, next?.samples ?? 0);
-  const continues = known.isRunning && scrape.timeMs <= known.lastMs + HOLE_INTERVALS * known.intervalMs;
-  return !(continues && isWhole) && scrape.timeMs > settledMs(scrapes, situation);
+  const mayLackNewSeries = scrape.samples < (next?.samples ?? 0);
+  return (!continues || mayLackNewSeries) && scrape.timeMs > settledMs(scrapes, situation);
 }
 
 /** Checks whether a cohort's source may never end it, because it is a standby, or was elected and has died. */
@@ -243,13 +247,15 @@ function withdraw({ emitted, copies, offers, elected, situation, signs }: Facts)
 }
 
 /** Checks whether a cohort for which nobody has a scrape needs stale markers. A backlog may still come for a window. */
-function isOrphan({ emitted, situation }: Facts): boolean {
+function isOrphan({ emitted, situation, signs }: Facts): boolean {
   const pastMs = dueMs(emitted.seenMs, 2 * emitted.intervalMs);
   const { elected, windowMs } = situation;
   const hasPassed = ({ replica, reachedMs, silentMs }: Progress): boolean =>
     reachedMs >= pastMs + (replica === emitted.source ? windowMs : 0) ||
     (replica !== elected && silentMs >= HOLE_INTERVALS * emitted.intervalMs + windowMs);
-  return mayBeOrphan(emitted, situation) && situation.replicas.every(hasPassed);
+  return (
+    mayBeOrphan(emitted, situation) && situation.replicas.every(hasPassed) && signs.scrapedUntilMs() > emitted.seenMs
+  );
 }
 
 /** Returns the offer of a standby that had a scraped cohort again at least one scrape before the elected replica. */

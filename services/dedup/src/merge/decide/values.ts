@@ -1,5 +1,5 @@
 // Tells how two replicas' copies of a counter stand to each other. It is pure.
-import { CLOCKS_APART_MS } from '@tandem/prometheus/series';
+import { CLOCKS_APART_MS, HOLE_INTERVALS } from '@tandem/prometheus/series';
 
 /** A series is a gauge, whatever its name, if it falls this often in a row. */
 const FALLS = 2;
@@ -91,6 +91,19 @@ export function isFarBelow(low: Values, high: Values, assumesReset = true): bool
 }
 
 /**
+ * Checks whether one replica has seen a reset that the other has scraped across without seeing it. So it is if each
+ * scrapes itself, and one has restarted.
+ *
+ * @param leadMs by how much the other's clock seems to be ahead
+ */
+export function isResetAlone(one: Values, other: Values, intervalMs: number, leadMs: number): boolean {
+  if (!one.hasFallen || other.rises === 0 || other.fellAtMs - leadMs >= one.fellFromMs - intervalMs) return false;
+  // If the replica has missed scrapes, the reset came long before the scrape that shows it.
+  const resetMs = Math.min(one.fellAtMs, one.fellFromMs + HOLE_INTERVALS * intervalMs);
+  return other.fromMs - leadMs <= one.fellFromMs && other.untilMs - leadMs >= resetMs;
+}
+
+/**
  * Checks whether the new replica read a counter before the source did, so that the store would see a false reset.
  *
  * @param skewMs how far apart the two replicas' clocks can be, as far as their requests show
@@ -110,8 +123,8 @@ export function isBehind(old: Values, fresh: Values, skewMs: number): boolean {
   const fromBefore = Math.abs(fresh.fellFrom - old.last + pace * (old.untilMs - fresh.fellAtMs));
   // A replica that was away when the source fell shows that reset only once it is back.
   const wasAway = fresh.fellFromMs < old.fellAtMs && old.last - fresh.last <= explained;
-  // One that falls from a value that the source has passed since its own reset has seen a second one.
-  const isSecond = fresh.fellFrom <= old.last && fresh.fellFrom < old.fellFrom / 2;
+  // One that falls from about where the source has come to since its own reset has seen a second one.
+  const isSecond = fresh.fellFrom <= old.last + explained && fresh.fellFrom < old.fellFrom / 2;
   const isShown = old.hasFallen
     ? !isSecond && (wasAway || fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS)
     : fromAfter < fromBefore || (pace > 0 && fresh.fellFrom > old.last + explained);

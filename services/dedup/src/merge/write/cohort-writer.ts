@@ -303,6 +303,8 @@ export class CohortWriter {
     // A standby that resumes a series shuts out what the elected replica still has of it, so it leaves no hole.
     const resumes = (row: number, timeMs: number): boolean =>
       !isElected && view.isLive(row) && timeMs > afterMs && timeMs > table.lastMs(row) + intervalMs;
+    const isFilledAt = (row: number, timeMs: number): boolean =>
+      view.sourceOf(row) !== replica && !(timeMs > table.lastMs(row) + intervalMs);
     const picks: Picked[] = [];
     const unpicked = new Set<number>();
     let replacedMs: number | undefined;
@@ -327,7 +329,7 @@ export class CohortWriter {
           timeMs >= fromMs ||
           (view.isRunning(row)
             ? (timeMs > afterMs || isWaiting) &&
-              (!isStale || source === replica || (isWaiting && view.sourceOf(row) === replica))
+              (!isStale || source === replica || (isWaiting && !isFilledAt(row, timeMs)))
             : (sent.arrivedMs >= startsFromMs || resumes(row, timeMs)) &&
               timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
         if (isTaken) picks.push({ sent, row, timestampMs, isStale, piece, at });
