@@ -1,7 +1,7 @@
 // What is promised about a whole run, beside the promise for each series.
 import { isDeepStrictEqual } from 'node:util';
 
-import { rejectRecord } from '@tandem/records';
+import { readHeader, rejectRecord } from '@tandem/records';
 
 import { ledgerOf } from '../support/ledger.ts';
 import { SETTINGS, TOPICS } from '../support/pipeline.ts';
@@ -23,6 +23,11 @@ export interface Violation {
 const STEADY_INTERVAL_MS = 15_000;
 /** A sample of a healthy world that is younger than this when it arrives is never late. */
 const FRESH_MS = 30_000;
+
+/** Checks whether the guard has made some stream plain. */
+export function wentPlain(storage: SimulatedStorage): boolean {
+  return recordsOf(storage, TOPICS.clusters).some(({ headers }) => readHeader(headers, 'plainUntilMs') !== undefined);
+}
 
 /** The same log gives the same bytes for each key, whatever the batching and crashes. */
 export function* checkReplay(rough: SimulatedStorage, smooth: SimulatedStorage): Iterable<Violation> {

@@ -47,11 +47,12 @@ function newRate(): Record<'worlds' | 'lapsed' | 'fillable' | 'filled', number> 
   return { worlds: 0, lapsed: 0, fillable: 0, filled: 0 };
 }
 
-function tally({ world, output, violations, lapses, holes }: Simulation): void {
+function tally({ world, output, wentPlain, violations, lapses, holes }: Simulation): void {
   const kind = isWeekly(world) ? 'weekly' : 'rare';
   const samples = [...output.series.values()].flat();
   count('samples emitted', samples.length);
   count('samples that waited or were filled', samples.filter(({ isFill }) => isFill).length);
+  count(`${kind} worlds in which a stream went plain`, Number(wentPlain));
   for (const { reason } of output.elections) count(`elections for ${reason}`, 1);
   for (const rule of new Set(violations.map((violation) => violation.rule))) count(`worlds that break "${rule}"`, 1);
   for (const rule of new Set(lapses.map((lapse) => lapse.rule))) count(`${kind} worlds with a lapse of "${rule}"`, 1);

@@ -20,7 +20,7 @@ const MOVE_SEEDS = [
 ];
 
 /** In these worlds a clock of Tandem jumps. */
-const JUMP_SEEDS = [
+export const JUMP_SEEDS = [
   1_000_011, 1_000_063, 1_000_079, 1_000_167, 1_000_235, 1_000_587, 1_000_715, 1_000_943, 3_000_811, 5_000_315,
 ];
 

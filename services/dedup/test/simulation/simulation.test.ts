@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { FIRST_SEEDS, UNIT_SEEDS } from './seeds.ts';
+import { FIRST_SEEDS, JUMP_SEEDS, UNIT_SEEDS } from './seeds.ts';
 import { failuresOf, simulate } from './simulation.ts';
 import { traceOf } from './trace.ts';
 import { makeWorld } from './world/make-world.ts';
@@ -38,6 +38,14 @@ describe('a simulated world', () => {
   test('breaks the floor if the operator lets samples wait for a silent standby', async () => {
     const { violations } = await simulate(2_000_053, { isDefaultWindowChosen: true });
     expect(violations.map(({ rule }) => rule)).toContain('delayed');
+  });
+
+  test("goes plain if the log's clock steps back", async () => {
+    const seed = JUMP_SEEDS.find((each) => {
+      const { jump } = makeWorld(each);
+      return jump?.clock === 'both' && jump.byMs < 0;
+    });
+    expect(await simulate(seed ?? NaN)).toMatchObject({ wentPlain: true, violations: [] });
   });
 
   test('is reproducible from its seed', async () => {

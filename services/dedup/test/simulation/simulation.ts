@@ -5,7 +5,7 @@ import { SETTINGS } from '../support/pipeline.ts';
 import { SimulatedStorage } from '../support/simulated-log.ts';
 import { consume, type Consumer, replay, roughConsumer } from './consumer.ts';
 import { isWeekly } from './fill-rate.ts';
-import { checkLedger, checkReplay, type Violation } from './invariants.ts';
+import { checkLedger, checkReplay, type Violation, wentPlain } from './invariants.ts';
 import { type Output, outputOf } from './output.ts';
 import { type Verdict, verdictOf } from './verdict.ts';
 import { type History, historyOf } from './world/history.ts';
@@ -21,6 +21,8 @@ export interface Simulation extends Verdict {
   readonly consumer: Consumer;
   /** The output of the rough consumer. */
   readonly output: Output;
+  /** Whether the guard has fired. */
+  readonly wentPlain: boolean;
 }
 
 /** Runs dedup on the world of a seed with a rough consumer, replays the log with a smooth one, and judges both. */
@@ -37,12 +39,15 @@ export async function simulate(seed: number, changes: Partial<DedupSettings> = {
     const smooth = await replay(rough, settings);
     const output = outputOf(rough);
     const ofLog = [...checkReplay(rough, smooth), ...(await checkLedger(rough, smooth, history, output))];
-    return { world, history, consumer, output, ...verdictOf(world, history, output, ofLog) };
+    const isPlain = wentPlain(rough);
+    if (isPlain && isWeekly(world)) ofLog.push({ rule: 'guard', detail: 'a stream went plain in a weekly event' });
+    return { world, history, consumer, output, wentPlain: isPlain, ...verdictOf(world, history, output, ofLog) };
   } catch (error) {
     const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const output = { series: new Map(), watermarks: [], elections: [] };
     const holes = { fillable: 0, filled: 0 };
-    return { world, history, consumer, output, violations: [{ rule: 'error', detail }], lapses: [], holes };
+    const violations = [{ rule: 'error', detail }];
+    return { world, history, consumer, output, wentPlain: false, violations, lapses: [], holes };
   }
 }
 
