@@ -62,7 +62,9 @@ export function catchUpAfter(before: CatchUp | undefined, request: RequestTimes)
       behindMs: delayMs,
       usualMs: delayMs,
     };
-  const isLate = delayMs > Math.max(before.delayMs + BATCHES_MS, isPart ? DELIVERY_MS : 0);
+  // A timestamp from the future has a delay of 0, which hides how long its request was batched.
+  const earlierMs = before.delayMs === 0 ? BATCHES_MS / 2 : before.delayMs;
+  const isLate = delayMs > Math.max(earlierMs + BATCHES_MS, isPart ? DELIVERY_MS : 0);
   const isSure = isCatchingUp(before, nowMs) && !before.isInDoubt;
   const usualMs = isCatchingUp(before, nowMs) ? before.usualMs : before.delayMs;
   const catchingUp = { untilMs: nowMs + OVERTAKEN_MS, behindMs: delayMs, isInDoubt: !hasUp && !isSure, usualMs };
