@@ -169,7 +169,7 @@ describe('the console', () => {
 
   test('opens the manual at the guide', async () => {
     await start('');
-    expect(await (await ask('/docs/')).text()).toContain('What is promised');
+    expect((await ask('/docs/', { redirect: 'follow' })).text).toContain('What is promised');
   });
 
   test('keeps its own policy beside the configured headers', async () => {

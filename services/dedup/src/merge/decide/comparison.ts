@@ -78,6 +78,8 @@ export class Comparison {
   readonly lacking: (readonly [row: number, labels: Piece])[] = [];
   /** Whether it lacks further ones, which the source may yet turn out to continue. */
   lacksUnended = false;
+  /** Whether it has a series that the output lacks, which may be another version of one that it lacks itself. */
+  hasOthers = false;
   readonly #move: Move;
   readonly #trace = new Trace();
   readonly #witnesses: Witness[] = [];
@@ -234,6 +236,7 @@ export class Comparison {
       if (isEnded) this.lacking.push([row, labels]);
       else this.lacksUnended = true;
     }
+    this.hasOthers ||= isHad && !isInOutput;
     this.#lacksContinued ||= isInOutput && trace.resumesWith === 'value' && !trace.isSent;
     this.#hasOwnSeries.old ||= risesAlone(old, fresh);
     this.#hasOwnSeries.fresh ||= risesAlone(fresh, old);
