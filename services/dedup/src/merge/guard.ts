@@ -41,7 +41,7 @@ export function failedAssumption(record: LogRecord, clockMs: number): FailedAssu
 /**
  * Checks whether a timestamp is so far in the future that batching cannot have hidden that in the records before.
  *
- * @param arrivedMs the latest time that any of Tandem's clocks has given its record, Unix ms
+ * @param arrivedMs its record's log time, Unix ms. An ingest whose clock is behind takes its time from the senders.
  */
 export function isAhead(timestampMs: number, arrivedMs: number): boolean {
   return timestampMs > arrivedMs + BATCHES_MS;

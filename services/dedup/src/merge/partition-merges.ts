@@ -122,19 +122,18 @@ export class PartitionMerges {
     const entry = (readHeader(record.headers, 'maxTimestampMs') ?? 0) > logMs ? streamEntryOf(record) : undefined;
     const merge = entry && this.#merges.get(entry.streamId);
     if (entry === undefined || merge === undefined) return undefined;
-    const { pair, span, receivedAtMs } = entry.headers;
-    const arrivedMs = Math.max(logMs, receivedAtMs);
+    const { pair, span } = entry.headers;
     const life = merge.state.replicas.get(pair?.replica ?? '');
-    if (life === undefined || !isAhead(span?.maxTimestampMs ?? 0, arrivedMs)) return undefined;
+    if (life === undefined || !isAhead(span?.maxTimestampMs ?? 0, logMs)) return undefined;
     if (wasOnTime(life)) this.#leaptAtMs.set(life, logMs);
     if (logMs > (this.#leaptAtMs.get(life) ?? -Infinity) + QUEUES_APART_MS) return undefined;
     const scrapedMs = sampleReader.newestUpMs(entry);
-    if (!isAhead(scrapedMs, arrivedMs)) return undefined;
+    if (!isAhead(scrapedMs, logMs)) return undefined;
     this.#leaptAtMs.delete(life);
     const fields = {
       ...merge.state.stream.name,
       replica: life.replica,
-      seconds: (scrapedMs - arrivedMs) / 1000,
+      seconds: (scrapedMs - logMs) / 1000,
     };
     transaction.afterCommit(() => logger.warn(fields, LEAPT_AHEAD));
     return this.#goPlain([merge], 'sender-clock-ahead', record, transaction);

@@ -124,7 +124,8 @@ export async function emitAllWaiting(
   // A clock may be wrong, so no timestamp shows that a value was read after a fill.
   const mayStep: MayStep = (piece, at) => {
     const row = piece.row(at);
-    const isInDoubt = piece.timeMs(at) !== piece.timestampMs(at) || piece.value(at) < view.table.value(row);
+    const mayPrecedeReset = piece.timeMs(at) !== piece.timestampMs(at) && piece.value(at) > 2 * view.table.value(row);
+    const isInDoubt = mayPrecedeReset || piece.value(at) < view.table.value(row);
     return mayFall(view, piece, at) || (isInDoubt && view.isRunning(row) && followsFill(moment, row));
   };
   const records = unpassedRecords(moment, fromMs, isWaitingIn);
