@@ -300,9 +300,6 @@ export class CohortWriter {
     const isElected = replica === situation.elected;
     const owedFromMs = Math.max(electedHeldFromMs(situation), situation.electedAtMs);
     const startsFromMs = isElected ? Math.min(arrivedFromMs, owedFromMs) : arrivedFromMs;
-    // A standby that resumes a series shuts out what the elected replica still has of it, so it leaves no hole.
-    const resumes = (row: number, timeMs: number): boolean =>
-      !isElected && view.isLive(row) && timeMs > afterMs && timeMs > table.lastMs(row) + intervalMs;
     const isFilledAt = (row: number, timeMs: number): boolean =>
       view.sourceOf(row) !== replica && !(timeMs > table.lastMs(row) + intervalMs);
     const picks: Picked[] = [];
@@ -330,8 +327,7 @@ export class CohortWriter {
           (view.isRunning(row)
             ? (timeMs > afterMs || isWaiting) &&
               (!isStale || source === replica || (isWaiting && !isFilledAt(row, timeMs)))
-            : (sent.arrivedMs >= startsFromMs || resumes(row, timeMs)) &&
-              timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
+            : sent.arrivedMs >= startsFromMs && timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
         if (isTaken) picks.push({ sent, row, timestampMs, isStale, piece, at });
       }
     }
@@ -340,10 +336,7 @@ export class CohortWriter {
     // A series joins a replica only if that still has it. One that both have dropped may be the old version of another.
     const continued = new Set(picks.filter(({ timestampMs }) => timestampMs >= fromMs).map(({ row }) => row));
     const isAbandoned = (row: number): boolean =>
-      !continued.has(row) &&
-      !unpicked.has(row) &&
-      (view.isRunning(row) || (!isElected && view.isLive(row))) &&
-      view.sourceOf(row) !== replica;
+      !continued.has(row) && !unpicked.has(row) && view.isRunning(row) && view.sourceOf(row) !== replica;
     return picks.filter(({ row }) => !isAbandoned(row));
   }
 }
