@@ -17,6 +17,7 @@ export { delay, WAIT_TIMEOUT_MS, settlesWithin, until, type UntilOptions, untilP
 export { Excuses } from './excuses.ts';
 export { floorText, type FloorViolation, judgeFloor } from './floor/judge-floor.ts';
 export { type Delivered, intervalOf, type PairRun, type SeriesRun } from './floor/run.ts';
+export { knownFailuresOf, withoutKnownFailures } from './known-failures.ts';
 export { describeMachine, type Machine, machineText } from './machine.ts';
 export { ROOT } from './runner/command.ts';
 export { type DocumentedRoute, documentedRoutes } from './tandem/documented-routes.ts';

@@ -339,8 +339,7 @@ export class CohortDecision {
     }
     // The rest of the elected replica's scrape may still come. If it does not, those series are left behind.
     // Only a series that would be counted twice is worth ending sooner.
-    const mayEndNow = comparison.isChosenWhole && (comparison.hasOthers || scrape.arrivedMs <= recentMs);
-    const lacking = isFill || mayEndNow ? comparison.lacking : [];
+    const lacking = isFill || (comparison.isChosenWhole && comparison.hasOthers) ? comparison.lacking : [];
     const { timeMs } = scrape;
     const afterMs = Math.max(this.#refused.get(replica) ?? -Infinity, this.#contestedMs);
     const only = { fromMs: timeMs, untilMs: timeMs, afterMs };

@@ -22,7 +22,7 @@ export function leftBehind(key: number, cohort: Cohort, emitted: Emitted, view: 
   const ends = new Map<number, Map<number, Piece>>();
   const hasFallenBehind = (row: number): boolean => table.lastMs(row) < lastMs - intervalMs / 2 && view.isRunning(row);
   const mayEnd = ({ piece }: Part): boolean => piece.sent.replica !== source;
-  const heardAtMs = progressOf(situation, source)?.heardAtMs ?? -Infinity;
+  const { heardAtMs = -Infinity, reachedMs = -Infinity } = progressOf(situation, source) ?? {};
   // The queues of a sender that is catching up can be further apart than the grace period.
   if (mayReorder(situation, source)) return ends;
   if (!parts.some(mayEnd) || !view.kindsOf(key, cohort).rows.some(hasFallenBehind)) return ends;
@@ -52,7 +52,8 @@ export function leftBehind(key: number, cohort: Cohort, emitted: Emitted, view: 
     const isCutOff = next.kind === 'data' && next.timeMs === lastMs && heardAtMs > dueMs(next.arrivedMs, intervalMs);
     // Markers alone may be all that is new in a scrape, if its other series have kept their own timestamps.
     const wholeMs = next.kind === 'end' ? dueMs(next.arrivedMs, intervalMs) : next.arrivedMs + QUEUES_APART_MS;
-    const isWhole = heardAtMs >= wholeMs && !isCutOff;
+    // Log time also passes in an outage, or if Tandem's clock leaps, so the source must have come further too.
+    const isWhole = heardAtMs >= wholeMs && reachedMs > next.timeMs && !isCutOff;
     if (!isWhole || !(isEnded || isAbandoned)) continue;
     ends.set(next.timeMs, (ends.get(next.timeMs) ?? new Map<number, Piece>()).set(row, piece));
   }
