@@ -8,6 +8,7 @@
 // - In a vmagent pair's first seconds, a series that two scrapes share got one needless sample of the standby.
 //
 // These fail the release check:
+// - With TANDEM_SEED=20270108, the replay differs for a sender without a replica in `overtaking.test.ts`.
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
 // - `paging.release.ts` kills both instances of Tandem while Kafka is away. In one run, the receiver was never told
 //   that one of its alerts had resolved.

@@ -111,7 +111,7 @@ export class RecordFilter {
     const rule = state.activeSettings.rules(record.offset).outOfOrder(tenant, clusterId);
     const origin = originOf(passage);
     const runs = passage.runs ?? (origin && runsOf(body, settings));
-    const ahead = passage.mayFollowWrongClock === true ? table : index.ahead(key);
+    const ahead = rule === 'pass' && passage.mayFollowWrongClock === true ? table : index.ahead(key);
     const order = new RepeatTracker({ table, samples, gate, runs, rule, ahead, headers });
     order.judge();
     const { dropped } = order;
