@@ -189,7 +189,7 @@ export function builtInAt(
   };
 }
 
-/** Returns the address of a built-in alert's entry in the runbook, which the console serves. */
+/** Returns the URL of a built-in alert's section in the runbook. The console serves the runbook under `externalUrl`. */
 export function runbookLink(alertName: string, externalUrl: string): string {
   return `${externalUrl}/docs/runbook.md#${alertName.toLowerCase()}`;
 }

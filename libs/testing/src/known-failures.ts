@@ -8,7 +8,8 @@
 // - In a vmagent pair's first seconds, a series that two scrapes share got one needless sample of the standby.
 //
 // These fail the release check:
-// - With TANDEM_SEED=20270108, the replay differs for a sender without a replica in `overtaking.test.ts`.
+// - With TANDEM_SEED=20270108, `overtaking.test.ts` fails for a sender without a replica label: dedup writes other
+//   output if four instances read the log in turn than if one reads all of it.
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
 // - `paging.release.ts` kills both instances of Tandem while Kafka is away. In one run, the receiver was never told
 //   that one of its alerts had resolved.

@@ -92,7 +92,8 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
       await log.close();
       throw error;
     }
-    // The first use of the log gives the cause. A service logs that at once, but a command only when it gives up.
+    // This warning leaves the cause out, because the caller's first read or write fails with it. A service logs that
+    // error at once, and a command prints it when it stops retrying.
     if (options.failReads === true)
       options.logger?.warn({ brokers: options.brokers.join(',') }, 'Kafka cannot be reached yet');
   }

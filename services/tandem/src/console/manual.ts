@@ -1,4 +1,5 @@
-// Shows the package's manual in a browser. The pages keep their paths, so their links and those of the alerts work.
+// Renders the Markdown files in `docs/` as HTML. The console serves each at its path in the package, so relative links
+// between pages work, and so do the alerts' runbook links.
 import { readdir, readFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 
@@ -55,7 +56,7 @@ ${MARKDOWN.renderer.render(tokens, MARKDOWN.options, {})}</main>
 `;
 }
 
-/** Gives the headings the anchors that Git hosts give them, and returns their texts. */
+/** Sets each heading's `id` as GitHub does, so that the manual's `#links` work. Returns the headings' texts. */
 function anchorHeadings(tokens: readonly Token[]): readonly string[] {
   const uses = new Map<string, number>();
   return tokens.flatMap((token, index) => {

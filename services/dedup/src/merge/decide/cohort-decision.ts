@@ -337,8 +337,8 @@ export class CohortDecision {
       this.#refused.set(emitted.source, Infinity);
       return undefined;
     }
-    // The rest of the elected replica's scrape may still come. If it does not, those series are left behind.
-    // Only a series that would be counted twice is worth ending sooner.
+    // The rest of the elected replica's scrape may still come, so `leftBehind` usually ends the series that it lacks.
+    // Dedup ends them now only if that replica sends other series in their place, or a query would count both.
     const lacking = isFill || (comparison.isChosenWhole && comparison.hasOthers) ? comparison.lacking : [];
     const { timeMs } = scrape;
     const afterMs = Math.max(this.#refused.get(replica) ?? -Infinity, this.#contestedMs);

@@ -52,7 +52,7 @@ export function leftBehind(key: number, cohort: Cohort, emitted: Emitted, view: 
     const isCutOff = next.kind === 'data' && next.timeMs === lastMs && heardAtMs > dueMs(next.arrivedMs, intervalMs);
     // Markers alone may be all that is new in a scrape, if its other series have kept their own timestamps.
     const wholeMs = next.kind === 'end' ? dueMs(next.arrivedMs, intervalMs) : next.arrivedMs + QUEUES_APART_MS;
-    // Log time also passes in an outage, or if Tandem's clock leaps, so the source must have come further too.
+    // Log time also passes in an outage, or if Tandem's clock leaps, so dedup also waits for a later sample of the source.
     const isWhole = heardAtMs >= wholeMs && reachedMs > next.timeMs && !isCutOff;
     if (!isWhole || !(isEnded || isAbandoned)) continue;
     ends.set(next.timeMs, (ends.get(next.timeMs) ?? new Map<number, Piece>()).set(row, piece));

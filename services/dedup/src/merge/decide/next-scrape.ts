@@ -157,7 +157,7 @@ function isExpected({ emitted, copies, offers, situation, signs }: Facts, replic
   return (hasIt || replica === emitted.source) && situation.clockMs <= dueMs(emitted.seenMs, emitted.intervalMs);
 }
 
-/** Nothing shows that the source has the same series as a newly elected replica, until that has had its first turn. */
+/** Checks whether a newly elected replica has yet to scrape. Until then, dedup takes no more from the one it replaced. */
 function awaitsFirstTurn({ emitted, situation }: Facts): boolean {
   const { seenMs, intervalMs } = emitted;
   if (seenMs >= situation.electedAtMs) return false;

@@ -71,8 +71,9 @@ function isUsable(question: Question, replica: string, scrape: Scrape): boolean 
 }
 
 /**
- * Checks whether the elected replica has sent a scrape as a standby that follows a hole. A clock that was ahead may
- * have stamped it, until a later scrape has come since the election.
+ * Checks whether dedup must hold back a scrape that the elected replica sent while it was still a standby. If the scrape
+ * follows a hole, its timestamp may be from a clock that was ahead, and the store would refuse the correct samples after
+ * it. Dedup holds it until that replica has sent a later scrape since its election.
  */
 function mayBlockItsReplica({ emitted, copies, situation }: Question, { timeMs, arrivedMs }: Scrape): boolean {
   const { elected, electedAtMs } = situation;

@@ -91,8 +91,8 @@ export function isFarBelow(low: Values, high: Values, assumesReset = true): bool
 }
 
 /**
- * Checks whether one replica has seen a reset that the other has scraped across without seeing it. So it is if each
- * scrapes itself, and one has restarted.
+ * Checks whether one replica has seen a reset that the other did not see, although it scraped before and after. That
+ * happens if each replica scrapes itself, and one of them has restarted.
  *
  * @param leadMs by how much the other's clock seems to be ahead
  */
@@ -123,7 +123,7 @@ export function isBehind(old: Values, fresh: Values, skewMs: number): boolean {
   const fromBefore = Math.abs(fresh.fellFrom - old.last + pace * (old.untilMs - fresh.fellAtMs));
   // A replica that was away when the source fell shows that reset only once it is back.
   const wasAway = fresh.fellFromMs < old.fellAtMs && old.last - fresh.last <= explained;
-  // One that falls from about where the source has come to since its own reset has seen a second one.
+  // Suppose that the source fell from 9000 and is now at 40. If the new replica falls from 45, the counter was reset again.
   const isSecond = fresh.fellFrom <= old.last + explained && fresh.fellFrom < old.fellFrom / 2;
   const isShown = old.hasFallen
     ? !isSecond && (wasAway || fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS)

@@ -54,7 +54,7 @@ export function followsOutput(view: OutputView, piece: Piece, at: number, known:
   const isRunning = view.isRunning(row);
   const isOwn = view.sourceOf(row) === sent.replica;
   if (distanceMs <= 0 || view.isAheadOnStandby(sent, timestampMs)) return false;
-  // In a plain stream, the times that would show another replica's scrape in its place may be wrong.
+  // A stream is plain because a clock may be wrong, so dedup drops no value for being near another replica's timestamp.
   if (view.situation.isPlain && !piece.isStale(at)) return true;
   if (!isRunning && timestampMs < known.replacedMs) return false;
   if (piece.isStale(at)) return isRunning || isOwn;
