@@ -8,8 +8,6 @@
 // - In a vmagent pair's first seconds, a series that two scrapes share got one needless sample of the standby.
 //
 // These fail the release check:
-// - With TANDEM_SEED=20270108, `overtaking.test.ts` fails for a sender without a replica label: dedup writes other
-//   output if four instances read the log in turn than if one reads all of it.
 // - In the mixed run, a series that came and went got a second stale marker 210 s after its first.
 // - `paging.release.ts` kills both instances of Tandem while Kafka is away. In one run, the receiver was never told
 //   that one of its alerts had resolved.
@@ -30,15 +28,7 @@ export interface KnownFailure {
   readonly violations: readonly [string, ...string[]];
 }
 
-const KNOWN_FAILURES: readonly KnownFailure[] = [
-  {
-    test: 'simulation',
-    seed: 152_000_835,
-    subject: 'dedup',
-    what: "A replica's clock leaps ahead while Tandem's is ahead. A counter leaps at a later fill, as it does behind a tracker at that replica's next sample.",
-    violations: ['false-step in c/requests_total{j0}: it leaps from a@762.065=61016 to b@767.232=666191'],
-  },
-];
+const KNOWN_FAILURES: readonly KnownFailure[] = [];
 
 export function knownFailuresOf(test: KnownFailure['test']): readonly KnownFailure[] {
   return KNOWN_FAILURES.filter((failure) => failure.test === test);

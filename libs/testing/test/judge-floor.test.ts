@@ -36,7 +36,21 @@ const OF_SUCCESSOR = seriesOf('new', sent(['B', 45, 1, 48]), sent(['B', 15, 1, 4
 
 const ENDED = seriesOf('old', sent(['A', 0, 1], ['A', 15, 1], ['b', 22, 'stale'], ['A', 30, 1]));
 const SLOWER = seriesOf('load', sent(['A', 0, 1], ['b', 20, 'stale'], ['A', 60, 1], ['A', 120, 1]));
+const RESET_UNSEEN = seriesOf('work_total', sent(['A', 0, 60_000], ['b', 100, 55_000]), sent(['a', 115, 70_000]));
 const RESET_OFTEN = seriesOf('work_total', sent(['A', 0, 1000], ['b', 15, 16_000], ['b', 30, 16_100]));
+
+/** A standby has filled a series until 20 s. A scrape with a timestamp from the future is lacking. */
+function lackingScrapeOf(seconds: number): SeriesRun {
+  const series = seriesOf('load', sent(['b', 5, 1], ['b', 20, 1]), sent(['A', 600, 1, 50]));
+  const scraped = (sample: Delivered): Delivered =>
+    sample.isElected ? { ...sample, scrapedMs: 1000 * seconds } : sample;
+  const before = seriesOf('load', sent(['A', -10, 1]));
+  return {
+    ...series,
+    delivered: [...before.delivered, ...series.delivered.map(scraped)],
+    stored: [...before.stored, ...series.stored],
+  };
+}
 
 /** Tandem has ended it at 18 s, and its replica's next sample is late. */
 const RESPELLED: SeriesRun = {
@@ -85,11 +99,8 @@ test.each<[string, readonly SeriesRun[], readonly string[]]>([
     [seriesOf('work_total', sent(['b', 20, 200], ['b', 80, 5]), sent(['A', 600, 210, 21]))],
     ['missing'],
   ],
-  [
-    'a sample from the future is lacking that would have made a counter leap from a fill',
-    [seriesOf('work_total', sent(['b', 5, 50], ['b', 20, 200]), sent(['A', 600, 90_000, 21]))],
-    [],
-  ],
+  ['a sample from the future is lacking that was scraped at the time of a fill', [lackingScrapeOf(22)], []],
+  ['a sample from the future is lacking that was scraped after the fills', [lackingScrapeOf(49)], ['missing']],
   [
     'a punctual sample is lacking that would have made a counter leap from a fill',
     [seriesOf('work_total', sent(['b', 5, 50], ['b', 20, 200]), sent(['A', 60, 90_000]))],
@@ -117,6 +128,12 @@ test.each<[string, readonly SeriesRun[], readonly string[]]>([
     'a series is ended while its replica stays elected',
     [ENDED, seriesOf('new', [], sent(['b', 20, 1]))],
     ['foreign-marker'],
+  ],
+  ['a counter falls in a hole in which it has gained less than at its true pace', [{ ...RESET_UNSEEN, gain: 1 }], []],
+  [
+    'a counter falls in a hole in which it has gained at its true pace',
+    [{ ...RESET_UNSEEN, gain: 0.1 }],
+    ['false-step'],
   ],
   ['a counter gains at its true pace, which its samples do not show', [{ ...RESET_OFTEN, gain: 1 }], []],
   ['a counter gains far more than at its true pace', [{ ...RESET_OFTEN, gain: 0.1 }], ['false-step']],

@@ -37,7 +37,9 @@ export function isTakenBack(
   { span, receivedAtMs }: Pick<SamplesHeaders, 'span' | 'receivedAtMs'>,
   clockMs: number,
 ): boolean {
-  return clockMs !== -Infinity && isFarAhead(receivedAtMs, clockMs) && isFarAhead(span?.maxTimestampMs, clockMs);
+  if (clockMs === -Infinity || span === undefined || !isFarAhead(receivedAtMs, clockMs)) return false;
+  // A timestamp that is nearer to the right time has another cause, and the store may have taken it.
+  return span.maxTimestampMs > Math.max(clockMs + FAR_AHEAD_MS, (clockMs + receivedAtMs) / 2);
 }
 
 /** Returns when the merge takes a record to have come. Old samples alone cannot correct a log whose clock is behind. */

@@ -18,7 +18,8 @@ export function falseSteps(series: SeriesRun, values: readonly Delivered[], cloc
     const copies = [from, to].map(({ replica }) => copyOf(series, replica));
     const slackMs = series.intervalMs + clocksApartMs;
     if (to.value < from.value) {
-      const isReset = copies.some((copy) => mayFall(copy, from.timestampMs - slackMs, to.timestampMs + slackMs));
+      const [fromMs, untilMs] = [from.timestampMs - slackMs, to.timestampMs + slackMs];
+      const isReset = copies.some((copy) => mayFall(copy, series.gain ?? usualGain(copy), fromMs, untilMs));
       return isReset && !areApart(copies, slackMs) ? [] : [{ kind: 'falls', from, to }];
     }
     const gain = series.gain ?? Math.max(...copies.map(fastestGain));
@@ -33,8 +34,7 @@ function copyOf({ delivered }: SeriesRun, replica: string): readonly Delivered[]
 }
 
 /** Checks whether a replica has seen a reset between two times. It has, too, if it gained too little in a hole. */
-function mayFall(copy: readonly Delivered[], fromMs: number, untilMs: number): boolean {
-  const gain = usualGain(copy);
+function mayFall(copy: readonly Delivered[], gain: number, fromMs: number, untilMs: number): boolean {
   return pairsOf(copy).some(([before, after]) => {
     if (after.timestampMs < fromMs || before.timestampMs > untilMs) return false;
     const isStartedAnew = after.value <= gain * (after.timestampMs - before.timestampMs);

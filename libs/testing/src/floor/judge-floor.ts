@@ -129,7 +129,7 @@ function replacedMs(kept: Kept, at: number, { target }: Surroundings): number {
   if (stale && before?.stale === true) return before.storedMs;
   if (stale && before !== undefined && isReadAgain(kept, sample, before)) return before.storedMs;
   const isInPlace = ({ source, timestampMs: otherMs }: Traced): boolean =>
-    source?.replica !== replica && Math.abs(otherMs - timestampMs) <= kept.placeMs;
+    source?.replica !== replica && Math.abs(otherMs - scrapeTimeOf(sample)) <= kept.placeMs;
   const inPlace = kept.ours.filter((stored) => isInPlace(stored) && (stale || stored.source?.stale === false));
   // The scrape in its place may be from just before a series began, or from just after it ended.
   const neighbours = [kept.plain[at - 1], kept.plain[at + 1]];
@@ -149,16 +149,13 @@ function replacedMs(kept: Kept, at: number, { target }: Surroundings): number {
   const isEndedBy = (other: Traced): boolean =>
     kept.ours.some((own) => own.stale && own.source === undefined && own.timestampMs === other.timestampMs);
   inPlace.push(...target.flatMap(({ ours }) => ours.filter((one) => isInPlace(one) && !one.stale && isEndedBy(one))));
-  const stepsMs = [leapsFromMs(kept, sample), ...target.map((other) => fallsBehindMs(other, sample))];
+  const stepsMs = target.map((other) => fallsBehindMs(other, sample));
   return Math.min(...inPlace.map(({ storedMs }) => storedMs), ...stepsMs);
 }
 
-/** Returns when a counter got a standby's value from which a sample from the future would leap, or `Infinity`. */
-function leapsFromMs({ series, ours }: Kept, sample: Delivered): number {
-  if (!series.isCounter || sample.stale || sample.timestampMs <= sample.arrivedMs + DELAY_MS) return Infinity;
-  const last = ours.findLast(({ stale, storedMs }) => !stale && storedMs <= sample.arrivedMs);
-  if (last?.source?.isElected !== false) return Infinity;
-  return falseSteps(series, [last.source, sample], 0)[0]?.kind === 'leaps' ? last.storedMs : Infinity;
+/** Returns the time of a sample's scrape. A timestamp from the future is not that. */
+function scrapeTimeOf({ timestampMs, arrivedMs, scrapedMs = timestampMs }: Delivered): number {
+  return timestampMs > arrivedMs + DELAY_MS ? scrapedMs : timestampMs;
 }
 
 /** Checks whether a standby's scrape just after a marker has found the stored sample again, by its own timestamp. */

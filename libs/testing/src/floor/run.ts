@@ -11,6 +11,8 @@ export interface Point {
 export interface Delivered extends Point {
   readonly replica: string;
   readonly arrivedMs: number;
+  /** When it was truly scraped, for those who know it. */
+  readonly scrapedMs?: number;
   /** Whether its replica was elected when it arrived, so that a plain tracker forwards it. */
   readonly isElected: boolean;
   /** When its cluster got its first election, if that was after its arrival. A tracker holds it until then too. */

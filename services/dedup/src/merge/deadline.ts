@@ -29,8 +29,8 @@ function markerWaitMs(arrivedMs: number, pace: Pace, situation: Situation): numb
   const { replicas, elected, waitMs, nowMs } = situation;
   const turnMs = (pace.intervalMs || 0) + BATCHES_MS;
   // One that comes back only when the marker is due was not current in time.
-  const isBackTooLate = ({ pause }: Progress): boolean =>
-    pause !== undefined && pause.fromMs < arrivedMs - turnMs && pause.untilMs > arrivedMs + waitMs;
+  const isBackTooLate = ({ heardAtMs, pauseMs = 0 }: Progress): boolean =>
+    heardAtMs - pauseMs < arrivedMs - turnMs && heardAtMs > arrivedMs + waitMs;
   const isAwaited = (other: Progress): boolean =>
     other.replica !== elected &&
     nowMs - other.heardAtMs <= turnMs &&

@@ -51,6 +51,14 @@ export interface RowList {
   known?: { readonly revision: number; readonly kinds: AlikeRows };
 }
 
+/** What a cohort shows of its interval, ms. */
+interface CohortPace {
+  /** Its interval in the output, for a series that does not show its own. It may be NaN. */
+  readonly shownMs: number;
+  /** The shortest distance between two scrapes of the elected replica, or ∞. */
+  readonly electedStepMs: number;
+}
+
 export type Admission = 'emit' | 'wait' | 'drop';
 
 const NEVER_UNPAIRED = (_row: number): number => -Infinity;
@@ -274,9 +282,8 @@ export class OutputView {
    * Decides on a sample that is newer than the last of its series. It may have to `wait`, and then so do the later ones.
    *
    * @param mayBeFilled whether a sample before it may still come
-   * @param shownMs the cohort's interval, for a series that does not show its own
    */
-  admit(sample: Candidate, mayBeFilled: boolean, shownMs: number): Admission {
+  admit(sample: Candidate, mayBeFilled: boolean, { shownMs, electedStepMs }: CohortPace): Admission {
     const { table } = this;
     const { sent, row, timestampMs, isStale } = sample;
     if (this.isAheadOnStandby(sent, timestampMs)) return 'drop';
@@ -284,7 +291,9 @@ export class OutputView {
     if (!this.isRunning(row)) return isStale && !(isOwn && sent.replica === this.situation.elected) ? 'drop' : 'emit';
     const distanceMs = this.distanceMs(sample);
     const intervalMs = table.intervalMs(row);
-    if (!isOwn) return !isStale && distanceMs < (intervalMs || shownMs) / 2 ? 'drop' : 'emit';
+    // The output of a series that has had holes shows too long an interval, which must not cost the floor a sample.
+    const stepMs = Math.min(intervalMs || shownMs, isOwed(this.situation, sent) ? electedStepMs : Infinity);
+    if (!isOwn) return !isStale && distanceMs < stepMs / 2 ? 'drop' : 'emit';
     return mayBeFilled && distanceMs > HOLE_INTERVALS * intervalMs ? 'wait' : 'emit';
   }
 

@@ -104,6 +104,8 @@ export class PartitionMerges {
    */
   guard(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     const { nowMs } = this.#options.state.elections;
+    const pauseMs = record.timestampMs - nowMs;
+    if (pauseMs > SILENCE_MS) this.#stayPlain(pauseMs, transaction);
     const failed = failedAssumption(record, nowMs);
     if (failed === undefined) return this.#guardSender(record, transaction) ?? this.#guardDelay(record, transaction);
     const merges = this.all.filter(({ state }) => failed === 'clock-set-back' || state.plainUntilMs <= nowMs);
@@ -112,6 +114,16 @@ export class PartitionMerges {
     const fields = { partition, streams: merges.length, seconds: (nowMs - record.timestampMs) / 1000 };
     transaction.afterCommit(() => logger.warn(fields, STEPPED_BACK));
     return this.#goPlain(merges, failed, record, transaction);
+  }
+
+  /** Keeps the plain streams so across a pause of the partition, which may be the wrong clock's next leap. */
+  #stayPlain(pauseMs: number, transaction: Transaction): void {
+    const { state: partition, store } = this.#options;
+    for (const { state } of this.#merges.values()) {
+      if (state.plainUntilMs <= partition.elections.nowMs) continue;
+      state.plainUntilMs += pauseMs;
+      store(state.stream.id, transaction);
+    }
   }
 
   /** Lets a record's stream go plain if its replica's clock has leapt ahead. Only an `up` surely has that clock's time. */

@@ -21,8 +21,8 @@ export interface MergeSettings {
 export interface Progress extends Pick<ReplicaLife, 'replica' | 'reachedMs' | 'heardAtMs' | 'silentMs'> {
   /** Whether it may be sending what it has kept during a pause, in requests that overtake each other. */
   readonly mayOvertake: boolean;
-  /** The log times between which it sent nothing, if its last request has ended an unusual pause. */
-  readonly pause?: { readonly fromMs: number; readonly untilMs: number } | undefined;
+  /** For how long it had sent nothing new before its newest sample. */
+  readonly pauseMs?: number | undefined;
 }
 
 /** The state of a stream at a log time. */
@@ -71,9 +71,8 @@ export function situationOf(state: Followed, elected: string, settings: MergeSet
   const replicas = known.present
     .filter(({ replica }) => fills || replica === elected)
     .map(({ replica, reachedMs, heardAtMs, silentMs, catchUp }): Progress => {
-      const pause =
-        catchUp?.resumedMs === heardAtMs ? { fromMs: heardAtMs - catchUp.pauseMs, untilMs: heardAtMs } : undefined;
-      return { replica, reachedMs, heardAtMs, silentMs, pause, mayOvertake: !isPlain && mayOvertake(catchUp, nowMs) };
+      const isOvertaking = !isPlain && mayOvertake(catchUp, nowMs);
+      return { replica, reachedMs, heardAtMs, silentMs, pauseMs: catchUp?.pauseMs, mayOvertake: isOvertaking };
     });
   const isElectedCatchingUp = isCatchingUp(known.get(elected)?.catchUp, nowMs);
   const awaitsBacklogs = isWindowChosen || isElectedCatchingUp;

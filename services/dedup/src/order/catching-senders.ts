@@ -24,14 +24,17 @@ export class CatchingSenders {
   /** In the order in which they were last heard. */
   readonly #byName = new Map<string, CatchUp>();
 
-  /** Notes a sender's request. Returns whether it may have overtaken others. */
-  hear(sender: string, request: RequestTimes): boolean {
-    return this.#follow(sender, request, this.#byName.get(sender));
-  }
-
-  /** Notes a request from before a takeover. A sender's first one may be late because of a pause that is out of sight. */
-  recall(sender: string, request: RequestTimes): boolean {
-    return this.#follow(sender, request, this.#byName.get(sender) ?? PUNCTUAL);
+  /**
+   * Notes a sender's request. Returns whether it may have overtaken others. Its first one may be late because of a pause
+   * that is out of sight, as after a takeover.
+   */
+  hear(name: string, request: RequestTimes): boolean {
+    const sender = catchUpAfter(this.#byName.get(name) ?? PUNCTUAL, request);
+    this.#byName.delete(name);
+    this.#byName.set(name, sender);
+    const [oldest] = this.#byName.size > MAX_SENDERS ? this.#byName.keys() : [];
+    if (oldest !== undefined) this.#byName.delete(oldest);
+    return mayOvertake(sender, request.nowMs);
   }
 
   /** Returns a sender's newest sample (Unix ms), or ∞ if it is unknown. */
@@ -42,14 +45,5 @@ export class CatchingSenders {
   /** Returns how long a sender's samples wait at a hole. */
   waitMs(sender: string, nowMs: number): number {
     return isCatchingUp(this.#byName.get(sender), nowMs) ? OVERTAKEN_MS : BATCHES_MS;
-  }
-
-  #follow(name: string, request: RequestTimes, before: CatchUp | undefined): boolean {
-    const sender = catchUpAfter(before, request);
-    this.#byName.delete(name);
-    this.#byName.set(name, sender);
-    const [oldest] = this.#byName.size > MAX_SENDERS ? this.#byName.keys() : [];
-    if (oldest !== undefined) this.#byName.delete(oldest);
-    return mayOvertake(sender, request.nowMs);
   }
 }

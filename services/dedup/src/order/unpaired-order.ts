@@ -131,7 +131,7 @@ export class UnpairedOrder {
     const earlierFrom = recent.length === 0 ? recentFrom : await offsetAt(this.#skimming, sinceMs - OVERTAKEN_MS);
     const keys = new Set<string>();
     for (const request of [...(await this.#requestsIn(earlierFrom, recentFrom)), ...recent]) {
-      const mayOvertake = this.#senders.recall(request.sender, request) || request.isUnordered;
+      const mayOvertake = this.#senders.hear(request.sender, request) || request.isUnordered;
       const isLate = request.receivedAtMs - request.newestMs > BATCHES_MS;
       if (mayOvertake || isLate) keys.add(request.key);
     }

@@ -221,12 +221,15 @@ export class DedupedHistory {
 
   /** Adds a record's far-ahead samples to the index and returns their number. */
   noteAhead(record: HistoryRecord, headers: DedupedHeaders, index: SeriesIndex, key: string): number {
-    if (!isFarAhead(headers.span?.maxTimestampMs, headers.receivedAtMs)) return 0;
+    // A clock of Tandem that has been set back since may have hidden that.
+    const clockMs = this.#logTime();
+    const arrivedMs = clockMs === -Infinity ? headers.receivedAtMs : Math.min(headers.receivedAtMs, clockMs);
+    if (!isFarAhead(headers.span?.maxTimestampMs, arrivedMs)) return 0;
     const ahead = index.openAhead(key);
     let count = 0;
     this.observe(record, headers, {
       advance: (high, low, timestampMs) => {
-        if (isFarAhead(timestampMs, headers.receivedAtMs) && ahead.advance(high, low, timestampMs)) count++;
+        if (isFarAhead(timestampMs, arrivedMs) && ahead.advance(high, low, timestampMs)) count++;
         return true;
       },
     });

@@ -104,7 +104,7 @@ export class SeriesIndex {
   restart(nowMs: number): void {
     for (const [key, { highMs, floorMs, sources, lastSeenMs }] of new Map(this.#entries)) {
       this.#entries.delete(key);
-      const times = { floorMs: Math.max(floorMs, highMs), highMs: Math.min(highMs, nowMs) };
+      const times = { floorMs: Math.max(this.#floorMs, floorMs, highMs), highMs: Math.min(highMs, nowMs) };
       Object.assign(this.#entry(key), { sources, lastSeenMs }, times);
     }
   }

@@ -34,10 +34,13 @@ interface Cohort {
   readonly lagMs?: number;
 }
 
-function viewAt(nowMs: number): OutputView {
+/** The output has the last scrape of a. */
+function viewAt(nowMs: number, series: readonly Copies[]): OutputView {
+  const table = new SeriesTable();
+  for (const [row, { a }] of series.entries()) table.record(table.rowOf(row, 0), LAST_MS, a.at(-1) ?? NaN, false);
   const times = { nowMs, clockMs: nowMs, slowestMs: nowMs, electedFromMs: LAST_MS, electedAtMs: LAST_MS };
   const situation = { ...USUAL_SITUATION, ...times, elected: 'b', replicas: [] };
-  return new OutputView(new EmittedTargets(new SeriesTable({ capacity: 0 })), new Sources(), situation);
+  return new OutputView(new EmittedTargets(table), new Sources(), situation);
 }
 
 function partsOf(replica: 'a' | 'b', series: readonly Copies[], lastMs: number, lagMs: number): readonly Part[] {
@@ -58,7 +61,7 @@ function verdictOf({ declared = [], untyped = [], laterMs = 8000, lagMs = 10_000
   const series = [...declared, ...untyped];
   const timeMs = LAST_MS + laterMs;
   const comparison = new Comparison({
-    view: viewAt(timeMs + lagMs),
+    view: viewAt(timeMs + lagMs, series),
     emitted: {
       source: 'a',
       epoch: 1,

@@ -28,6 +28,8 @@ const RETRY = 66;
 const SEEDS = Array.from({ length: testRuns(12) }, (_, n) => testSeed() + n);
 /** In these stories a series begins just before or during the outage, or is left without an end for many minutes. */
 const RARE_SEEDS = [75_505_582, 75_505_594, 75_505_643, 75_505_648, 31_337_009, 61_702_855];
+/** In this one, a sender's very first request is part of a backlog. */
+const LATE_START_SEED = 20_270_118;
 /** In these, the first samples of a series are overtaken, or its last ones are retried minutes later. */
 const YOUNG_SEEDS = [75_505_731, 61_702_861, 61_702_889, 73_418_225, 73_418_233, 73_418_248];
 
@@ -138,7 +140,7 @@ describe('a sender whose requests overtake each other', () => {
 
   test.each(senders)('loses nothing %s, and every replay gives the same bytes', async (_, replicas) => {
     const failures: string[] = [];
-    for (const seed of [...SEEDS, ...RARE_SEEDS, ...YOUNG_SEEDS]) {
+    for (const seed of [...SEEDS, ...RARE_SEEDS, LATE_START_SEED, ...YOUNG_SEEDS]) {
       for (const failure of await failuresOf(seed, replicas)) failures.push(`seed ${seed}: ${failure}`);
     }
     expect(failures).toEqual([]);

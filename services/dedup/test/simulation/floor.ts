@@ -6,13 +6,13 @@ import { T0 } from '../support/pipeline.ts';
 import { type Delivery, UNDECIDED_MS } from './judge.ts';
 import type { Output } from './output.ts';
 import type { History } from './world/history.ts';
-import { shownMs } from './world/jump.ts';
+import { arrivalsOf } from './world/jump.ts';
 import { COUNTER_GAIN } from './world/scrapes.ts';
 import { type Cluster, idOf, shiftAt, type World } from './world/world.ts';
 
 /** Returns one run for each cluster. Strays belong to the one that their label names. */
-export function pairRunsOf(world: World, { truths }: History, output: Output): readonly PairRun[] {
-  const { jump } = world;
+export function pairRunsOf(world: World, { truths, requests }: History, output: Output): readonly PairRun[] {
+  const shownMs = new Map(arrivalsOf(world.jump, requests).map((timeMs, at) => [requests[at]?.atMs, timeMs]));
   const seriesOf = (name: string, target: string): readonly SeriesRun[] => {
     const truth = truths.get(name);
     if (truth === undefined) return [];
@@ -60,7 +60,7 @@ export function pairRunsOf(world: World, { truths }: History, output: Output): r
     untilMs: world.durationMs - UNDECIDED_MS,
     endMs: world.durationMs,
     clocksApartMs: clocksApartMs(cluster),
-    shownMs: (atMs) => Math.max(atMs, shownMs(jump, 'ingest', atMs)),
+    shownMs: (atMs) => shownMs.get(atMs) ?? atMs,
   }));
 }
 

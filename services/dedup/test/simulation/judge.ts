@@ -11,6 +11,8 @@ interface Sample {
 export interface Delivery extends Sample {
   readonly replica: string;
   readonly arrivedMs: number;
+  /** The true time of its scrape. */
+  readonly scrapedMs?: number;
   /** Whether a clock that had jumped ahead stamped it. */
   readonly hasJumped?: boolean;
   /** Whether it is a stale marker of a scrape that succeeded, so that its series had really gone. */

@@ -1,4 +1,4 @@
-import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { HOLE_INTERVALS, isFarAhead, QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { describesScrapes } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
@@ -136,14 +136,12 @@ export class CohortDecision {
     if (!isOwn && epoch < moment.elected.epoch - 1) this.#refuseBefore(source, heldFromMs(view.situation));
   }
 
-  /** Timestamps that are far ahead block all earlier ones of the standbys, which would be tried anew at every tick. */
+  /** Nothing shows when a value with a timestamp from far ahead was read, so only the elected replica may follow it. */
   #refuseWhatIsBlocked(): void {
     const { table, situation } = this.#session.moment.view;
-    const blockedMs = this.#kinds.reduce((least, row) => Math.min(least, table.lastMs(row)), Infinity);
-    if (blockedMs <= this.#emitted.lastMs) return;
+    if (!this.#kinds.every((row) => isFarAhead(table.lastMs(row), table.seenMs(row)))) return;
     for (const replica of this.#cohort.copies.keys()) {
-      if (replica === situation.elected) continue;
-      this.#refused.set(replica, Math.max(blockedMs, this.#refused.get(replica) ?? -Infinity));
+      if (replica !== situation.elected) this.#refused.set(replica, Infinity);
     }
   }
 

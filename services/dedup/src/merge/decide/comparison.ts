@@ -198,7 +198,8 @@ export class Comparison {
       trace.isHad ||= copy === 'fresh';
       return;
     }
-    if (copy === 'old' && isReal) trace.old.add(timeMs, piece.value(at), emitted.lastMs, chosenMs - this.#skewMs);
+    if (copy === 'old' && isReal)
+      trace.old.add(timeMs, piece.value(at), this.#shownUntilMs(piece.row(at)), chosenMs - this.#skewMs);
     if (copy !== 'fresh') return;
     const { fresh } = trace;
     const holeMs = HOLE_INTERVALS * emitted.intervalMs;
@@ -213,6 +214,13 @@ export class Comparison {
     if (timeMs !== fresh.untilMs) return;
     trace.piece = piece;
     trace.position = piece.position(at);
+  }
+
+  /** Returns the time up to which the source's values count. A series that is behind its cohort falls only from its own. */
+  #shownUntilMs(row: number): number {
+    const { view, emitted, choice } = this.#move;
+    const isTakenOver = choice.replica === view.situation.elected && view.isRunning(row);
+    return Math.min(emitted.lastMs, isTakenOver ? view.table.lastMs(row) : Infinity);
   }
 
   /** Notes what the trace of a series shows, and clears it for the next. */

@@ -62,8 +62,8 @@ export class CohortCounters {
 
   /** Leaves out the doubted samples that are below the output, unless the elected replica has seen their counter reset. */
   async #withoutLower(picks: readonly Picked[], doubted: readonly Picked[]): Promise<readonly Picked[]> {
-    const { view, elected } = this.#moment;
-    const lower = doubted.filter(({ piece, at }) => mayFall(view, piece, at));
+    const { elected } = this.#moment;
+    const lower = doubted.filter(({ piece, at }) => mayFall(this.#moment, piece, at));
     if (lower.length === 0) return picks;
     const own = this.#readingsOf(elected.replica, lower);
     const unexplained = lower.filter((picked) => !own.showsReset(picked));
@@ -157,7 +157,7 @@ export class CohortCounters {
     const isCompared = ({ piece, at, timestampMs }: Picked): boolean =>
       supply.compared !== undefined && piece.timeMs(at) === timestampMs;
     const isJudged = (picked: Picked): boolean => isCompared(picked) && picked.timestampMs >= supply.fromMs;
-    const lower = picks.filter((picked) => !isJudged(picked) && mayFall(view, picked.piece, picked.at));
+    const lower = picks.filter((picked) => !isJudged(picked) && mayFall(this.#moment, picked.piece, picked.at));
     if (lower.length === 0) return picks;
     const isCounter = await this.#counterTest(lower);
     const higher = picks.filter((picked) => valueOf(picked) >= table.value(picked.row));

@@ -21,7 +21,7 @@ import {
   isOvertaking,
   progressOf,
 } from '../situation.ts';
-import { BATCHES_MS, BEAT_MS, SILENCE_MS } from '../waits.ts';
+import { BATCHES_MS, BEAT_MS } from '../waits.ts';
 import { CohortCounters, type Supply } from './cohort-counters.ts';
 import type { Cause, Emission } from './emission.ts';
 import { firstOfEach, heldOf, type Picked } from './picked.ts';
@@ -98,6 +98,7 @@ export class CohortWriter {
     // vmagent stamps a marker with the time of the scrape. Dedup therefore looks for a hole before it by the scrape
     // interval, because an exporter can set timestamps that are closer together.
     const scrapeIntervalMs = view.scrapeIntervalMs(this.#key);
+    const pace = { shownMs: emitted.intervalMs, electedStepMs: this.#ownStepMs() };
     const waiting = new Set<number>();
     this.#emit(picks, take.reason, (picked) => {
       const { piece, at, row, timestampMs, isStale } = picked;
@@ -112,8 +113,7 @@ export class CohortWriter {
       // A backlog can leave a series so far behind its cohort that it counts as new, and shows no hole any more.
       const isLeftBehind =
         timeMs < emitted.lastMs && timeMs > untilSettledMs && !view.isLive(row) && isOvertaking(piece.sent, situation);
-      const verdict =
-        isLeftBehind || this.#wouldBlock(picked) ? 'wait' : view.admit(picked, mayWait, emitted.intervalMs);
+      const verdict = isLeftBehind || this.#wouldBlock(picked) ? 'wait' : view.admit(picked, mayWait, pace);
       if (verdict === 'wait') {
         waiting.add(row);
         this.waitingFromMs = Math.min(this.waitingFromMs, table.lastMs(row));
@@ -144,8 +144,9 @@ export class CohortWriter {
     const held = picks.length === 0 || replica === this.#moment.elected.replica ? [] : this.#owed();
     if (held.length === 0) return 0;
     const first = firstOfEach(picks.filter(({ timestampMs }) => timestampMs >= fromMs));
+    const stepMs = this.#stepMs(emitted);
     const isShutOut = ({ row, timestampMs, isStale }: Picked): boolean =>
-      !isStale && timestampMs < (first.get(row)?.timestampMs ?? -Infinity) - emitted.intervalMs;
+      !isStale && timestampMs < (first.get(row)?.timestampMs ?? -Infinity) - stepMs;
     const untilMs = new Map(held.filter(isShutOut).map(({ row, timestampMs }) => [row, timestampMs]));
     return this.#releaseUntil(held, untilMs, emitted);
   }
@@ -160,8 +161,7 @@ export class CohortWriter {
     const waited = held.filter(({ row, timestampMs }) => timestampMs <= (untilMs.get(row) ?? -Infinity));
     const due = await this.#counters.withoutFalls(waited);
     if (due.length === 0) return 0;
-    const intervalMs = Math.min(this.#ownStepMs(), emitted.intervalMs || Infinity);
-    const known = { replacedMs: view.replacedMs(this.#key), intervalMs };
+    const known = { replacedMs: view.replacedMs(this.#key), intervalMs: this.#stepMs(emitted) };
     return this.#emit(due, 'hole', ({ piece, at }) => followsOutput(view, piece, at, known));
   }
 
@@ -191,15 +191,17 @@ export class CohortWriter {
     return this.#held(this.unfitMs).filter(({ sent }) => isOwed(this.#moment.view.situation, sent));
   }
 
-  /** Checks whether a standby's sample follows a hole that the elected replica, which is late, may yet fill itself. */
+  /** Checks whether a standby's sample follows a hole that the elected replica, which is late or silent, may yet fill itself. */
   #wouldBlock({ sent, row, timestampMs }: Picked): boolean {
     const { view } = this.#moment;
     const { table, situation } = view;
     if (sent.replica === situation.elected || view.sourceOf(row) !== situation.elected) return false;
     const own = progressOf(situation, situation.elected);
     if (own === undefined || !view.isLive(row)) return false;
-    const isLate = own.heardAtMs - own.reachedMs > BATCHES_MS;
-    if (own.silentMs > (isLate ? SILENCE_MS : BATCHES_MS)) return false;
+    const isSilent = own.silentMs > BATCHES_MS;
+    // A series that comes and goes must not stay away for a replica that may be dead.
+    if (isSilent && table.hasEnded(row)) return false;
+    const isLate = isSilent || own.heardAtMs - own.reachedMs > BATCHES_MS;
     const lags = isLate && own.reachedMs < timestampMs + QUEUES_APART_MS;
     const isHole = timestampMs - table.lastMs(row) > HOLE_INTERVALS * table.intervalMs(row);
     return isHole && (lags || own.mayOvertake);
@@ -230,6 +232,11 @@ export class CohortWriter {
       view.kindsOf(this.#key, this.#cohort).rows.some((row) => view.isRunning(row) && isOld(row)) ||
       hasRepeats(this.#cohort);
     return !this.#hasOwnTimestamps;
+  }
+
+  /** Returns the cohort's interval, or ∞. The output of one that has had holes shows too long an interval. */
+  #stepMs({ intervalMs }: Emitted): number {
+    return Math.min(this.#ownStepMs(), intervalMs || Infinity);
   }
 
   #ownStepMs(): number {

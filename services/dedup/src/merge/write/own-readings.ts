@@ -30,13 +30,16 @@ export class OwnReadings {
     for (const readings of this.#readings.values()) readings.sort((a, b) => a.timestampMs - b.timestampMs);
   }
 
-  /** Checks whether a reading is below the output although the replica has seen its series only rise since before. */
+  /** Checks whether a reading is below the output although the replica has seen no reset that the output lacks. */
   fallsFalsely({ row, timestampMs, value }: Reading): boolean {
     const lastMs = this.#table.lastMs(row);
     if (!(value < this.#table.value(row)) || timestampMs - lastMs > CLOCKS_APART_MS) return false;
     const earlier = (this.#readings.get(row) ?? []).filter((reading) => reading.timestampMs <= timestampMs);
-    const onlyRises = earlier.every((reading, at) => reading.value >= (earlier[at - 1]?.value ?? -Infinity));
-    return onlyRises && earlier.some((reading) => reading.timestampMs <= lastMs);
+    const isNewReset = (reading: Reading, at: number): boolean => {
+      const before = earlier[at - 1]?.value ?? -Infinity;
+      return reading.value < before && (reading.timestampMs > lastMs || before <= this.#table.value(row));
+    };
+    return !earlier.some(isNewReset) && earlier.some((reading) => reading.timestampMs <= lastMs);
   }
 
   /** Checks whether a reading is further above the output than the replica has ever seen its series rise. */

@@ -23,11 +23,14 @@ interface TargetFacts {
 }
 
 /** Checks whether a sample would make its series fall at a change of replica, because it may have been read earlier. */
-export function mayFall(view: OutputView, piece: Piece, at: number): boolean {
+export function mayFall(moment: Moment, piece: Piece, at: number): boolean {
+  const { view } = moment;
   const row = piece.row(at);
   const { replica } = piece.sent;
   const source = view.sourceOf(row) ?? replica;
   if (source === replica || !view.isRunning(row) || !(piece.value(at) < view.table.value(row))) return false;
+  // A plain stream answers only for its fills. At an election, it does what a tracker does.
+  if (view.situation.isPlain && !followsFill(moment, row)) return false;
   // A timestamp that is far ahead does not tell when its value was read.
   if (piece.timeMs(at) !== piece.timestampMs(at)) return true;
   return piece.timestampMs(at) - view.table.lastMs(row) <= CLOCKS_APART_MS;
@@ -102,7 +105,7 @@ export async function emitPlainTargets(moment: Moment, maxSamples: number): Prom
     const target = open.all.get(key);
     return target?.standing.kind === 'plain' && target.isUnsettled && sent.offset >= target.standing.until;
   };
-  const mayStep: MayStep = (piece, at) => mayFall(view, piece, at);
+  const mayStep: MayStep = (piece, at) => mayFall(moment, piece, at);
   const records = waiting.length === 0 ? [] : unpassedRecords(moment, electedHeldFromMs(view.situation), isWaitingIn);
   const { samples, until } = await emitRecords(moment, records, { isWaitingIn, mayStep }, maxSamples);
   for (const target of targets) {
@@ -126,7 +129,7 @@ export async function emitAllWaiting(
     const row = piece.row(at);
     const mayPrecedeReset = piece.timeMs(at) !== piece.timestampMs(at) && piece.value(at) > 2 * view.table.value(row);
     const isInDoubt = mayPrecedeReset || piece.value(at) < view.table.value(row);
-    return mayFall(view, piece, at) || (isInDoubt && view.isRunning(row) && followsFill(moment, row));
+    return mayFall(moment, piece, at) || (isInDoubt && view.isRunning(row) && followsFill(moment, row));
   };
   const records = unpassedRecords(moment, fromMs, isWaitingIn);
   if (progressOf(situation, situation.elected)?.mayOvertake !== true) {
