@@ -12,6 +12,7 @@ interface Request {
   readonly arrivedMs: number;
   readonly newestMs: number;
   readonly hasUp: boolean;
+  readonly hasValue: boolean;
 }
 
 export class Senders {
@@ -22,10 +23,15 @@ export class Senders {
   constructor({ series, shownMs = (atMs) => atMs }: PairRun) {
     const requests = new Map<string, Map<number, Request>>();
     for (const { delivered, isUp } of series) {
-      for (const { replica, arrivedMs, timestampMs } of delivered) {
+      for (const { replica, arrivedMs, timestampMs, stale } of delivered) {
         const own = requests.get(replica) ?? new Map<number, Request>();
-        const { newestMs = -Infinity, hasUp = false } = own.get(arrivedMs) ?? {};
-        own.set(arrivedMs, { arrivedMs, newestMs: Math.max(newestMs, timestampMs), hasUp: hasUp || isUp });
+        const { newestMs = -Infinity, hasUp = false, hasValue = false } = own.get(arrivedMs) ?? {};
+        own.set(arrivedMs, {
+          arrivedMs,
+          newestMs: Math.max(newestMs, timestampMs),
+          hasUp: hasUp || isUp,
+          hasValue: hasValue || !stale,
+        });
         requests.set(replica, own);
       }
     }
@@ -33,7 +39,9 @@ export class Senders {
       const ordered = [...own.values()].sort((a, b) => a.arrivedMs - b.arrivedMs);
       const heardMs = ordered.map(({ arrivedMs }) => arrivedMs);
       this.#heardMs.set(replica, heardMs);
-      this.#lateMs.set(replica, [...lateArrivals(ordered, (atMs) => atMs), ...lateArrivals(ordered, shownMs)]);
+      // Stale markers alone do not show how late a sender is, because Prometheus backdates some.
+      const timed = ordered.filter(({ hasValue }) => hasValue);
+      this.#lateMs.set(replica, [...lateArrivals(timed, (atMs) => atMs), ...lateArrivals(timed, shownMs)]);
     }
   }
 

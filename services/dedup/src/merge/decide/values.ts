@@ -124,7 +124,7 @@ export function isBehind(old: Values, fresh: Values, skewMs: number): boolean {
   // A replica that was away when the source fell shows that reset only once it is back.
   const wasAway = fresh.fellFromMs < old.fellAtMs && old.last - fresh.last <= explained;
   // Suppose that the source fell from 9000 and is now at 40. If the new replica falls from 45, the counter was reset again.
-  const isSecond = fresh.fellFrom <= old.last + explained && fresh.fellFrom < old.fellFrom / 2;
+  const isSecond = fresh.fellFrom <= old.last + explained && fresh.fellFrom - old.last < old.fellFrom - fresh.fellFrom;
   const isShown = old.hasFallen
     ? !isSecond && (wasAway || fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS)
     : fromAfter < fromBefore || (pace > 0 && fresh.fellFrom > old.last + explained);
