@@ -162,7 +162,7 @@ export class CohortWriter {
     const due = await this.#counters.withoutFalls(waited);
     if (due.length === 0) return 0;
     const known = { replacedMs: view.replacedMs(this.#key), intervalMs: this.#stepMs(emitted) };
-    return this.#emit(due, 'hole', ({ piece, at }) => followsOutput(view, piece, at, known));
+    return this.#emit(due, 'hole', ({ piece, at }) => followsOutput(this.#moment, piece, at, known));
   }
 
   /** In a long backlog, a series can come to count as new while its stale marker waits. That goes before its new start. */
@@ -320,8 +320,7 @@ export class CohortWriter {
         const row = piece.row(at);
         const timestampMs = piece.timestampMs(at);
         const timeMs = piece.timeMs(at);
-        const mayBeLeftOut = timeMs !== timestampMs || !isOwed(situation, sent);
-        if (timestampMs <= table.lastMs(row) || (mayBeLeftOut && isTakenBack(sent, timestampMs))) continue;
+        if (timestampMs <= table.lastMs(row) || (!isOwed(situation, sent) && isTakenBack(sent, timestampMs))) continue;
         const isStale = piece.isStale(at);
         const isLater = timeMs > untilMs && !(isStale && isOfScrape(timeMs, untilMs));
         if (isLater) unpicked.add(row);

@@ -6,7 +6,6 @@ import { writeWaited } from '../../output/deduped-output.ts';
 import type { ReplicaRecord } from '../../replica-record.ts';
 import { hasWaited } from '../deadline.ts';
 import { type Moment, originOf } from '../moment.ts';
-import type { OutputView } from '../output-view.ts';
 import type { Listed } from '../sent/listed.ts';
 import { type Piece, placesIn } from '../sent/piece.ts';
 import { electedHeldFromMs, progressOf } from '../situation.ts';
@@ -49,7 +48,8 @@ type MayStep = (piece: Piece, at: number) => boolean;
  * Checks whether a sample of the elected replica goes out once it has waited enough. It does, unless another replica's
  * scrape stands in its place. The caller sees to it that no counter falls.
  */
-export function followsOutput(view: OutputView, piece: Piece, at: number, known: TargetFacts): boolean {
+export function followsOutput(moment: Moment, piece: Piece, at: number, known: TargetFacts): boolean {
+  const { view } = moment;
   const { sent } = piece;
   const row = piece.row(at);
   const timestampMs = piece.timestampMs(at);
@@ -60,7 +60,7 @@ export function followsOutput(view: OutputView, piece: Piece, at: number, known:
   // A stream is plain because a clock may be wrong, so dedup drops no value for being near another replica's timestamp.
   if (view.situation.isPlain && !piece.isStale(at)) return true;
   if (!isRunning && timestampMs < known.replacedMs) return false;
-  if (piece.isStale(at)) return isRunning || isOwn;
+  if (piece.isStale(at)) return isRunning || !followsFill(moment, row);
   // The output of a series that has had holes shows too long an interval.
   const intervalMs = Math.min(view.table.intervalMs(row) || Infinity, known.intervalMs || Infinity);
   return !(isRunning && !isOwn && intervalMs !== Infinity && distanceMs < intervalMs / 2);
@@ -189,7 +189,7 @@ function emitRecord(
     const target = targets.open(piece.key);
     const known = { replacedMs: view.replacedMs(piece.key), intervalMs: view.scrapeIntervalMs(piece.key) };
     for (let at = 0; at < piece.length; at++) {
-      if (!followsOutput(view, piece, at, known) || isStep(piece, at)) continue;
+      if (!followsOutput(moment, piece, at, known) || isStep(piece, at)) continue;
       table.record(piece.row(at), piece.timestampMs(at), piece.value(at), piece.isStale(at));
       target.note(piece.timeMs(at), !piece.isStale(at), origin);
       positions.push(piece.position(at));
