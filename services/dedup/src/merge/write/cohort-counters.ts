@@ -160,11 +160,12 @@ export class CohortCounters {
     const lower = picks.filter((picked) => !isJudged(picked) && mayFall(this.#moment, picked.piece, picked.at));
     if (lower.length === 0) return picks;
     const isCounter = await this.#counterTest(lower);
-    const higher = picks.filter((picked) => valueOf(picked) >= table.value(picked.row));
-    const backMs = new Map(higher.map(({ row, timestampMs }) => [row, timestampMs]));
+    const higher = firstOfEach(picks.filter((picked) => valueOf(picked) >= table.value(picked.row)));
     const isDip = (picked: Picked): boolean => {
       const { row, timestampMs } = picked;
-      const comesBack = timestampMs <= (backMs.get(row) ?? -Infinity);
+      const comesBack = higher.has(row);
+      // A fall after a value that continues the output is one that this replica has seen itself.
+      if (timestampMs > (higher.get(row)?.timestampMs ?? Infinity)) return false;
       if (isCounter(picked)) return comesBack || !isCompared(picked);
       // Any other series may be a gauge, so it loses only a sample in whose place its last one stands.
       return comesBack && timestampMs - table.lastMs(row) <= intervalMs;
