@@ -107,6 +107,28 @@ test.each<[string, readonly SeriesRun[], readonly string[]]>([
     ['missing'],
   ],
   [
+    'a sample is lacking just after the one before it, which a fill follows without a hole',
+    [
+      seriesOf(
+        'load',
+        sent(['A', -15, 1], ['A', 0, 1], ['b', 22, 1], ['A', 35, 1, 61]),
+        sent(['A', 5, 1, 60], ['A', 20, 1, 60]),
+      ),
+    ],
+    [],
+  ],
+  [
+    'a sample is lacking just after the one before it, which a fill follows after a hole',
+    [
+      seriesOf(
+        'load',
+        sent(['A', -15, 1], ['A', 0, 1], ['b', 25, 1], ['A', 35, 1, 61]),
+        sent(['A', 5, 1, 60], ['A', 20, 1, 60]),
+      ),
+    ],
+    ['missing'],
+  ],
+  [
     'a clock that was ahead gives two scrapes one timestamp',
     [seriesOf('load', sent(['A', 600, 1, 5], ['A', 600, 1]))],
     [],

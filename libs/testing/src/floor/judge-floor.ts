@@ -131,6 +131,13 @@ function replacedMs(kept: Kept, at: number, { target }: Surroundings): number {
   const isInPlace = ({ source, timestampMs: otherMs }: Traced): boolean =>
     source?.replica !== replica && Math.abs(otherMs - scrapeTimeOf(sample)) <= kept.placeMs;
   const inPlace = kept.ours.filter((stored) => isInPlace(stored) && (stale || stored.source?.stale === false));
+  // A restart or a clock can put a sample just after the one before it. Only a fill that doubles that one would be nearer.
+  const isNextScrape = ({ source, timestampMs: otherMs }: Traced): boolean =>
+    source?.stale === false &&
+    source.replica !== replica &&
+    otherMs > timestampMs &&
+    otherMs - (before?.timestampMs ?? -Infinity) <= (HOLE_INTERVALS + JITTER) * kept.series.intervalMs;
+  inPlace.push(...kept.ours.filter(isNextScrape));
   // The scrape in its place may be from just before a series began, or from just after it ended.
   const neighbours = [kept.plain[at - 1], kept.plain[at + 1]];
   if (

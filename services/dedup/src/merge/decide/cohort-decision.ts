@@ -17,6 +17,7 @@ import { Comparison, type Verdict } from './comparison.ts';
 import { leftBehind } from './left-behind.ts';
 import { type Choice, mayHaveOvertaken, type Next, nextScrape } from './next-scrape.ts';
 import { isElectedDue, lastContestedMs } from './offers.ts';
+import { START_TIME } from './values.ts';
 
 /** How a cohort is left. */
 export interface Outcome {
@@ -213,7 +214,7 @@ export class CohortDecision {
     if (next === 'orphan') return moment.open.recent.awaitsOvertaken(situation) ? 'wait' : next;
     if (typeof next !== 'object') return next;
     this.#isDue = isElectedDue(question);
-    if (!this.#isDue && mayHaveOvertaken(question, this.#known, next)) return 'wait';
+    if (!this.#isDue && mayHaveOvertaken(question, this.#paced, next)) return 'wait';
     this.#contestedMs = lastContestedMs(question, next);
     return next;
   }
@@ -240,6 +241,11 @@ export class CohortDecision {
     return this.#session.moment.view.kindsOf(this.#key, this.#cohort).rows;
   }
 
+  /** The cohort with only the interval that the output shows. Timestamps of its own can be steady there by chance. */
+  get #paced(): Emitted {
+    return { ...this.#known, isSteady: this.#emitted.isSteady };
+  }
+
   #describe(): void {
     const { view } = this.#session.moment;
     this.#known = view.describe(this.#key, this.#cohort);
@@ -256,7 +262,7 @@ export class CohortDecision {
     for (const later of replica === elected.replica && scrape.kind === 'data' ? (copies.get(replica) ?? []) : []) {
       const { timeMs, kind } = later;
       if (kind !== 'data' || timeMs <= untilMs || !(timeMs <= untilMs + HOLE_INTERVALS * before.intervalMs)) continue;
-      const known = { ...this.#known, lastMs: untilMs };
+      const known = { ...this.#paced, lastMs: untilMs };
       if (mayHaveOvertaken({ copies, situation: view.situation }, known, { replica, scrape: later })) break;
       untilMs = timeMs;
     }
@@ -404,7 +410,9 @@ export class CohortDecision {
   }
 
   async #verdictOf(comparison: Comparison): Promise<Verdict> {
-    return comparison.verdict(await this.#session.moment.reader.countersOf(comparison.records));
+    const { reader } = this.#session.moment;
+    if (await reader.hasSeries(START_TIME, comparison.rivalStarts)) return 'differs';
+    return comparison.verdict(await reader.countersOf(comparison.records));
   }
 
   #countMove({ replica, reason, scrape }: Choice, from: Emitted): void {

@@ -3,12 +3,12 @@ import { CLOCKS_APART_MS, HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/promet
 
 import type { Emitted, OutputView } from '../output-view.ts';
 import { forEachSeries } from '../sent/by-series.ts';
-import type { CounterFlags, Listed } from '../sent/listed.ts';
+import type { CounterFlags, Listed, SamplePlace } from '../sent/listed.ts';
 import type { Part } from '../sent/part.ts';
 import type { Piece } from '../sent/piece.ts';
 import { isBacklog, isOfScrape, mayReorder } from '../situation.ts';
 import type { Choice } from './next-scrape.ts';
-import { isBehind, isFarBelow, isResetAlone, Values } from './values.ts';
+import { isBehind, isFarBelow, isResetAlone, ranSideBySide, Values } from './values.ts';
 
 /** A request may take this long even where its timestamps do not show it. */
 const LATENCY_MS = 5000;
@@ -56,11 +56,8 @@ class Trace {
   }
 }
 
-/** What a series that has changed says about the move, if it turns out to be a counter. */
-interface Witness {
-  /** The sample that tells whether it is declared one. */
-  readonly sent: Listed;
-  readonly position: number;
+/** What a series that has changed says about the move, if its sample turns out to be a counter's. */
+interface Witness extends SamplePlace {
   readonly looksLikeCounter: boolean;
   /** How its copies stand, if either has risen. One that `crosses` the other was higher at an earlier time, or was reset alone. */
   readonly distance: 'near' | 'crosses' | 'far' | undefined;
@@ -80,6 +77,8 @@ export class Comparison {
   lacksUnended = false;
   /** Whether it has a series that the output lacks, which may be another version of one that it lacks itself. */
   hasOthers = false;
+  /** Samples of series that show two processes, if they turn out to be start times. */
+  readonly rivalStarts: SamplePlace[] = [];
   readonly #move: Move;
   readonly #trace = new Trace();
   readonly #witnesses: Witness[] = [];
@@ -277,6 +276,7 @@ export class Comparison {
   #addWitness(): void {
     const { old, fresh, piece, position, isHad } = this.#trace;
     if (piece === undefined || old.untilMs === -Infinity) return;
+    if (ranSideBySide(old, fresh)) this.rivalStarts.push({ sent: piece.sent, position });
     // A counter that is reset twice in a row looks like a gauge, but must not leap either.
     if ((old.isGauge || fresh.isGauge) && this.#distance(false) !== 'far') return;
     const onlyRises = !old.hasFallen && !fresh.hasFallen;

@@ -160,8 +160,9 @@ function isExpected({ emitted, copies, offers, situation, signs }: Facts, replic
 /** Checks whether a newly elected replica has yet to scrape. Until then, dedup takes no more from the one it replaced. */
 function awaitsFirstTurn({ emitted, situation }: Facts): boolean {
   const { seenMs, intervalMs } = emitted;
-  if (seenMs >= situation.electedAtMs) return false;
-  return (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) < seenMs + intervalMs;
+  const { reachedMs = -Infinity, silentMs = 0 } = progressOf(situation, situation.elected) ?? {};
+  // An operator can pin a replica that is dead.
+  return seenMs < situation.electedAtMs && silentMs <= situation.windowMs && reachedMs < seenMs + intervalMs;
 }
 
 /** Takes the earliest offer once every replica has had its chance to fill the hole before it. */
@@ -195,7 +196,9 @@ function hasHadItsChance({ emitted, copies, situation, signs }: Facts, other: Pr
     signs.scrapedUntilMs() < situation.clockMs - QUEUES_APART_MS - SILENCE_MS;
   if (isUsual && !(isElected && mayHaveBacklog())) return true;
   const holeMs = lastMs + HOLE_INTERVALS * intervalMs;
-  if (other.mayOvertake && timeMs > holeMs && waitedMs < overtakenMs(situation)) return false;
+  const isBacklogWhole = situation.awaitsBacklogs && !situation.mayLackRequest;
+  const mayBeOvertaken = other.mayOvertake && !isBacklogWhole && timeMs > holeMs;
+  if (mayBeOvertaken && waitedMs < overtakenMs(situation)) return false;
   // A replica sends a series in order, so only its next scrape is still to come once most queues are past the hole.
   const untilMs = Math.max(timeMs - intervalMs / 2, kind === 'data' ? -Infinity : holeMs);
   const isPast = (scrape: Scrape): boolean =>

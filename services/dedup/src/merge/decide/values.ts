@@ -1,8 +1,16 @@
 // Tells how two replicas' copies of a counter stand to each other. It is pure.
 import { CLOCKS_APART_MS, HOLE_INTERVALS } from '@tandem/prometheus/series';
 
-/** A series is a gauge, whatever its name, if it falls this often in a row. */
-const FALLS = 2;
+/** A series is a gauge, whatever its name, from this many falls in a row until as many rises in a row. */
+const IN_A_ROW = 2;
+
+/** Prometheus' client libraries show when their process started in this series, in Unix seconds. */
+export const START_TIME = 'process_start_time_seconds';
+
+/** Checks whether a value can be such a time, which spares reading the names of most series. 1e9 was in 2001. */
+export function mayBeStartTime(value: number): boolean {
+  return value > 1e9;
+}
 
 /** One replica's recent values of one series. */
 export class Values {
@@ -14,6 +22,7 @@ export class Values {
   rises = 0;
   isGauge = false;
   #falls = 0;
+  #risesInRow = 0;
   #gain = 0;
   #gainMs = 0;
   #newest = NaN;
@@ -32,7 +41,7 @@ export class Values {
   clear(): void {
     this.fromMs = this.least = Infinity;
     this.untilMs = this.most = this.#newestMs = -Infinity;
-    this.rises = this.#falls = this.#gain = this.#gainMs = 0;
+    this.rises = this.#falls = this.#risesInRow = this.#gain = this.#gainMs = 0;
     this.last = this.#newest = this.earlier = this.earlierMs = NaN;
     this.fellFrom = this.fellFromMs = this.fellAtMs = this.resetTo = NaN;
     this.isGauge = false;
@@ -55,7 +64,8 @@ export class Values {
     }
     if (value > this.last) this.rises++;
     this.#falls = value < this.last ? this.#falls + 1 : 0;
-    this.isGauge ||= this.#falls >= FALLS;
+    this.#risesInRow = value > this.last ? this.#risesInRow + 1 : 0;
+    this.isGauge = this.#falls >= IN_A_ROW || (this.isGauge && this.#risesInRow < IN_A_ROW);
     if (value < this.last) {
       this.fellFrom = this.last;
       this.fellFromMs = this.untilMs;
@@ -88,6 +98,12 @@ export function isFarBelow(low: Values, high: Values, assumesReset = true): bool
   const slack = (CLOCKS_APART_MS + betweenMs) * Math.max(low.pace, high.pace);
   const mayBeReset = assumesReset && low.fromMs > high.untilMs && low.least <= slack;
   return !mayBeReset && high.least > low.most + slack;
+}
+
+/** Takes two copies for start times, and checks whether one process had started while the other was still scraped. */
+export function ranSideBySide(one: Values, other: Values): boolean {
+  const [earlier, later] = one.last < other.last ? [one, other] : [other, one];
+  return mayBeStartTime(earlier.last) && earlier.last < later.last && 1000 * later.last < earlier.untilMs;
 }
 
 /**

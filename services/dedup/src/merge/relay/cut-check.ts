@@ -1,6 +1,7 @@
 // Checks by the samples themselves what the headers have suggested. Any doubt leaves the target to the table.
 import type { SeriesTable } from '@tandem/prometheus/series';
 
+import { mayBeStartTime } from '../decide/values.ts';
 import type { OutputView } from '../output-view.ts';
 import type { Decoded } from '../sent/decoded.ts';
 import type { CounterFlags, Listed } from '../sent/listed.ts';
@@ -29,6 +30,7 @@ export function hasSameSeries(scrape: ListedScrape, key: number, view: OutputVie
 /**
  * Checks that the source's last value of each counter lies between the new replica's values before and after it. Both
  * then count the same thing, and no counter falls. If no declared counter has changed, any series may be one.
+ * What may be the start time of another process is always out of line.
  *
  * @param isCounter without it, every series has to be in line
  */
@@ -48,16 +50,19 @@ export function areCountersInLine(
   );
   const declared = { changed: 0, stray: 0 };
   const others = { changed: 0, stray: 0 };
+  let rivalStarts = 0;
   forEachSample(next, decodedOf, (row, { values }, at, sent) => {
     const before = earlierValues[numbers[row] ?? 0] ?? NaN;
     const last = table.value(row);
     const after = values[at] ?? NaN;
     if (Object.is(last, after) && Object.is(before, last)) return;
+    if (before === after && mayBeStartTime(after)) rivalStarts++;
     const count = isCounter?.(sent, at) === true ? declared : others;
     count.changed++;
     if (!(before <= last && last <= after)) count.stray++;
   });
   forEachSample(earlier, decodedOf, (row) => (numbers[row] = 0));
+  if (rivalStarts > 0) return false;
   return declared.changed > 0 ? declared.stray <= STRAY_SHARE * declared.changed : others.stray === 0;
 }
 

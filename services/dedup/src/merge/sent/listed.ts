@@ -97,5 +97,11 @@ function pack(scrapes: RunScrapes, oldestMs: number): readonly number[] {
   });
 }
 
+/** Where a sample is: its record, and its position in the body. */
+export interface SamplePlace {
+  readonly sent: Listed;
+  readonly position: number;
+}
+
 /** Tells whether the sample at a position of a record is declared a counter. */
 export type CounterFlags = (sent: Listed, position: number) => boolean;

@@ -8,7 +8,7 @@ import { bodyOf, type OutputOptions } from '../../output/deduped-output.ts';
 import type { ReplicaRecord } from '../../replica-record.ts';
 import { fetchListed } from './fetch-listed.ts';
 import type { Stock } from './inventory.ts';
-import type { CounterFlags, Listed } from './listed.ts';
+import type { CounterFlags, Listed, SamplePlace } from './listed.ts';
 import { streamEntryOf } from './read-again.ts';
 
 /** The newest bodies with samples of open targets stay in memory, because those are likely to be emitted soon. */
@@ -114,7 +114,7 @@ export class SampleReader {
     if (known !== undefined) return known;
     const position = sent.runs.counts.slice(0, run).reduce((sum, count) => sum + count, 0);
     let labels: readonly Label[] = [];
-    for await (const { entry } of this.fetch([sent])) if (entry) labels = this.#labelsAt(entry, position);
+    for await (const { entry } of this.fetch([sent])) if (entry) [labels = []] = this.#labelsAt(entry, [position]);
     const valueOf = (wanted: string): string => labels.find(({ name }) => name === wanted)?.value ?? '';
     const isScraped = valueOf('job') !== '' && valueOf('instance') !== '' && !/:|^ALERTS/u.test(valueOf('__name__'));
     const origin = { isScraped, job: isScraped ? valueOf('job') : '' };
@@ -123,18 +123,38 @@ export class SampleReader {
     return origin;
   }
 
-  /** Returns the labels of the series whose first sample is at a position of the body. */
-  #labelsAt(entry: ReplicaRecord, position: number): readonly Label[] {
-    let found: readonly Label[] = [];
-    let samples = 0;
-    const count = (): number => samples++;
-    const series = (_high: number, _low: number, labels: () => readonly Label[]): number => {
-      if (samples === position) found = labels();
-      return samples > position ? -1 : 0;
+  /** Checks whether one of some samples belongs to a series with a metric name. */
+  async hasSeries(metric: string, places: readonly SamplePlace[]): Promise<boolean> {
+    const isWanted = ({ name, value }: Label): boolean => name === '__name__' && value === metric;
+    const records = [...new Set(places.map(({ sent }) => sent))].sort((a, b) => a.offset - b.offset);
+    let isFound = false;
+    for await (const { sent, entry } of this.fetch(records)) {
+      if (entry === undefined) continue;
+      const positions = places.flatMap((place) => (place.sent === sent ? place.position : []));
+      isFound ||= this.#labelsAt(entry, positions).some((labels) => labels.some(isWanted));
+    }
+    return isFound;
+  }
+
+  /** Returns the labels of the series that have the samples at some positions of a body. */
+  #labelsAt(entry: ReplicaRecord, positions: readonly number[]): readonly (readonly Label[])[] {
+    const walk = (reader: Parameters<typeof readSamples>[2]): unknown =>
+      readBody(bodyOf(this.#options, entry), this.#options.settings, (protocol, data) =>
+        readSamples(protocol, data, reader),
+      );
+    // A series' labels can only be read before its samples, so a first walk finds the numbers of the wanted series.
+    const numbers: number[] = [];
+    const note = (number: number): number => numbers.push(number);
+    let series = 0;
+    walk({ series: () => series++, sample: note, stale: note, histogram: note });
+    const wanted = new Set(positions.map((position) => numbers[position]));
+    const found: (readonly Label[])[] = [];
+    const read = (_high: number, _low: number, labels: () => readonly Label[]): number => {
+      if (wanted.has(series++)) found.push(labels());
+      return -1;
     };
-    readBody(bodyOf(this.#options, entry), this.#options.settings, (protocol, data) =>
-      readSamples(protocol, data, { series, sample: count, stale: count, histogram: count }),
-    );
+    series = 0;
+    walk({ series: read, sample: note, stale: note, histogram: note });
     return found;
   }
 
