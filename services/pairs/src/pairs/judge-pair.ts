@@ -138,8 +138,7 @@ function liveProblems(
     return !state.pinned && isOverdue(state) ? [{ kind: 'overdue', replica }, ...problems] : problems;
   }
   // The second replica of a new pair gets some time to appear.
-  const isNew = gone.size === 0 && (state.heardAtMs ?? 0) - (state.electedAtMs ?? 0) < quietLimitMs(state);
-  if (isNew) return problems;
+  if (gone.size === 0 && isJustElected(state)) return problems;
   // After some minutes only the last election still has the name of a replica that has died.
   const [silent] = [...gone, elections.at(-1)?.previousReplica].filter((name) => name !== replica);
   return [...problems, { kind: 'no standby', ...(typeof silent === 'string' ? { silent } : { replica }) }];
@@ -189,8 +188,14 @@ function senderProblems({ replica, verdict, aheadMs }: ReplicaStatus): readonly 
 /** The elected replica is overdue at the latest after this share of the timeout. */
 const OVERDUE_SHARE = 0.6;
 
-function isOverdue({ replicas, replica: elected, silentMs, failoverTimeoutMs }: ClusterState): boolean {
-  const gapMs = replicas.find(({ replica }) => replica === elected)?.longestGapMs ?? 0;
+function isJustElected(state: ClusterState): boolean {
+  return (state.heardAtMs ?? 0) - (state.electedAtMs ?? 0) < quietLimitMs(state);
+}
+
+function isOverdue(state: ClusterState): boolean {
+  const { replicas, replica: elected, silentMs, failoverTimeoutMs } = state;
+  // A sender that has just begun has not shown its longest pause yet.
+  const gapMs = isJustElected(state) ? 0 : (replicas.find(({ replica }) => replica === elected)?.longestGapMs ?? 0);
   return silentMs > Math.min(overdueAfterMs(gapMs), OVERDUE_SHARE * (failoverTimeoutMs ?? Infinity));
 }
 

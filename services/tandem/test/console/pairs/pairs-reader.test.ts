@@ -63,6 +63,8 @@ describe('the reader of pairs', () => {
     ['a healthy pair', {}, []],
     ['a usual pause', { silentMs: 7000 }, []],
     ['a longer pause', { silentMs: 8000 }, ['overdue']],
+    ['a longer pause than the first few have been', { silentMs: 14_000, electedAtMs: NOW - 20_000 }, []],
+    ['a pause of most of the timeout in a new pair', { silentMs: 19_000, electedAtMs: NOW - 20_000 }, ['overdue']],
     ['a single replica', { replicas: [replica('a')] }, ['no standby']],
     ['a single replica that has just begun', { replicas: [replica('a')], electedAtMs: NOW - 5000 }, []],
     ['a standby that is gone', { replicas: [replica('a'), replica('b', NOW - 30_000)] }, ['no standby']],
