@@ -34,4 +34,5 @@ export {
 } from './sender-times.ts';
 export { HOLE_INTERVALS, MAX_SOURCES, type SampleOrder, SeriesTable, SHORTEST_INTERVAL_MS } from './series-table.ts';
 export { isStaleMarker, STALE_MARKER_HIGH, STALE_MARKER_LOW } from './stale-marker.ts';
+export { mayBeStartTime, ranSideBySide, START_TIME } from './start-time.ts';
 export { isStaleAt, type SampleList } from './sample-list.ts';

@@ -1,5 +1,5 @@
 // Compares what the replicas have of the same counters. A counter that all of them read never reads lower later.
-import { CLOCKS_APART_MS } from '@tandem/prometheus/series';
+import { CLOCKS_APART_MS, ranSideBySide } from '@tandem/prometheus/series';
 
 import type { Point, PointList } from './point-list.ts';
 
@@ -32,6 +32,18 @@ export function compareCopies({ sent, isCounter }: Copies): 'apart' | 'same' | u
     }
   }
   return compared > 1 ? 'same' : undefined;
+}
+
+/** Checks whether the replicas' copies of a process' start time have shown two processes at once. */
+export function showsTwoProcesses({ sent }: Copies): boolean {
+  const readingsOf = (own: PointList): readonly Point[] => own.all().filter(({ isStale }) => !isStale);
+  const copies = sent.map(readingsOf);
+  return copies.some((one) =>
+    copies.some((other) => {
+      const last = other.at(-1);
+      return one !== other && last !== undefined && one.some((reading) => ranSideBySide(reading, last));
+    }),
+  );
 }
 
 function onlyRises(own: PointList): boolean {

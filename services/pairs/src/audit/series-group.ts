@@ -1,5 +1,5 @@
 import type { AuditedSeries } from './audited-series.ts';
-import { compareCopies, type Falls, fallsBetween } from './copies.ts';
+import { compareCopies, type Falls, fallsBetween, showsTwoProcesses } from './copies.ts';
 import { type Fault, type GroupFacts, patienceMs, type Terms } from './evidence.ts';
 import type { Point } from './point-list.ts';
 
@@ -21,6 +21,9 @@ export class SeriesGroup implements GroupFacts {
   readonly ups = new Map<number, AuditedSeries>();
   /** Whether it has a series whose name is not that of a rule's result. No label of a target helps those. */
   isScraped = false;
+  /** The series that shows when the scraped process started, if it has one. */
+  startTime: AuditedSeries | undefined;
+  #hasTwoProcesses = false;
   /** The share of its counters that were apart when the copies could last be compared. */
   #apart = 0;
   /** Answers that all series ask for during a sweep. */
@@ -38,7 +41,7 @@ export class SeriesGroup implements GroupFacts {
   }
 
   get mayDiffer(): boolean {
-    return this.#apart > 0;
+    return this.#apart > 0 || this.#hasTwoProcesses;
   }
 
   /** The memory in use, counted in points. */
@@ -54,6 +57,7 @@ export class SeriesGroup implements GroupFacts {
   }
 
   delete(id: number): void {
+    if (this.series.get(id) === this.startTime) this.startTime = undefined;
     this.series.delete(id);
     this.ups.delete(id);
   }
@@ -99,6 +103,7 @@ export class SeriesGroup implements GroupFacts {
   }
 
   #compare(): void {
+    this.#hasTwoProcesses = this.startTime !== undefined && showsTwoProcesses(this.startTime);
     const count = { apart: 0, same: 0 };
     for (const series of this.series.values()) {
       const verdict = compareCopies(series);

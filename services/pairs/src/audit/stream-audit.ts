@@ -1,4 +1,5 @@
 import type { LogRecord } from '@tandem/log';
+import { START_TIME } from '@tandem/prometheus/series';
 import type { DedupedHeaders, DifferingTarget, SamplesHeaders } from '@tandem/records';
 import { inflate, type ItemView, type SampleVisitor, type SeriesView, visitSamples } from '@tandem/remote-write';
 
@@ -249,6 +250,7 @@ export class StreamAudit {
     if (series === undefined) {
       series = new AuditedSeries(view.low, group.job, isUp);
       group.add(id, series);
+      if (view.label(NAME) === START_TIME) group.startTime = series;
       group.isScraped ||= !view.label(NAME).includes(':');
       this.seen += Number(this.#isOwn(key, series));
       this.points += WEIGHTS.series;

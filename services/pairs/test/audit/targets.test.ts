@@ -1,5 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import { START_TIME } from '@tandem/prometheus/series';
 
+import { T0 } from '../ha-log.ts';
 import {
   failing,
   faultsOf,
@@ -163,6 +165,18 @@ describe('a target that differs by replica', () => {
   test('is not owed from a standby', async () => {
     expect(await audited(missed)).toEqual([]);
     expect(await audited(without(selfScrape(), 'a', 300, 900))).toEqual([]);
+  });
+
+  test.each([
+    { startedOnB: -50, faults: [] },
+    { startedOnB: -60, faults: ['gap cpu_total 585-615', 'gap process_start_time_seconds 585-615'] },
+  ])('shows in its start times, even if its counters are alike: %j', async ({ startedOnB, faults }) => {
+    const started = (one: Sent): Sent => ({ ...one, value: T0 / 1000 + (one.replica === 'b' ? startedOnB : -60) });
+    const sent = target(['cpu_total', START_TIME]).map((one) => (one.name === START_TIME ? started(one) : one));
+    const found = await audited(without(sent, 'a', 600, 601), (one) =>
+      one.name === 'up' && one.at === 605 ? fill(one) : onlyA(one),
+    );
+    expect(found).toEqual(faults);
   });
 
   test('has a spliced counter if it is filled from one', async () => {

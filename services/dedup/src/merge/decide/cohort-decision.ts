@@ -1,4 +1,4 @@
-import { HOLE_INTERVALS, isFarAhead, QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { HOLE_INTERVALS, isFarAhead, QUEUES_APART_MS, START_TIME } from '@tandem/prometheus/series';
 import { describesScrapes } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
@@ -17,7 +17,6 @@ import { Comparison, type Verdict } from './comparison.ts';
 import { leftBehind } from './left-behind.ts';
 import { type Choice, mayHaveOvertaken, type Next, nextScrape } from './next-scrape.ts';
 import { isElectedDue, lastContestedMs } from './offers.ts';
-import { START_TIME } from './values.ts';
 
 /** How a cohort is left. */
 export interface Outcome {

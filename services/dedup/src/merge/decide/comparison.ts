@@ -1,5 +1,5 @@
 // Compares two replicas' copies of a cohort before it moves from one to the other (SPEC.md, "Moves").
-import { CLOCKS_APART_MS, HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
+import { CLOCKS_APART_MS, HOLE_INTERVALS, QUEUES_APART_MS, ranSideBySide } from '@tandem/prometheus/series';
 
 import type { Emitted, OutputView } from '../output-view.ts';
 import { forEachSeries } from '../sent/by-series.ts';
@@ -8,7 +8,7 @@ import type { Part } from '../sent/part.ts';
 import type { Piece } from '../sent/piece.ts';
 import { isBacklog, isOfScrape, mayReorder } from '../situation.ts';
 import type { Choice } from './next-scrape.ts';
-import { isBehind, isFarBelow, isResetAlone, ranSideBySide, Values } from './values.ts';
+import { isBehind, isFarBelow, isResetAlone, Values } from './values.ts';
 
 /** A request may take this long even where its timestamps do not show it. */
 const LATENCY_MS = 5000;
@@ -276,7 +276,8 @@ export class Comparison {
   #addWitness(): void {
     const { old, fresh, piece, position, isHad } = this.#trace;
     if (piece === undefined || old.untilMs === -Infinity) return;
-    if (ranSideBySide(old, fresh)) this.rivalStarts.push({ sent: piece.sent, position });
+    if (ranSideBySide({ value: old.last, timeMs: old.untilMs }, { value: fresh.last, timeMs: fresh.untilMs }))
+      this.rivalStarts.push({ sent: piece.sent, position });
     // A counter that is reset twice in a row looks like a gauge, but must not leap either.
     if ((old.isGauge || fresh.isGauge) && this.#distance(false) !== 'far') return;
     const onlyRises = !old.hasFallen && !fresh.hasFallen;

@@ -4,14 +4,6 @@ import { CLOCKS_APART_MS, HOLE_INTERVALS } from '@tandem/prometheus/series';
 /** A series is a gauge, whatever its name, from this many falls in a row until as many rises in a row. */
 const IN_A_ROW = 2;
 
-/** Prometheus' client libraries show when their process started in this series, in Unix seconds. */
-export const START_TIME = 'process_start_time_seconds';
-
-/** Checks whether a value can be such a time, which spares reading the names of most series. 1e9 was in 2001. */
-export function mayBeStartTime(value: number): boolean {
-  return value > 1e9;
-}
-
 /** One replica's recent values of one series. */
 export class Values {
   fromMs = Infinity;
@@ -98,12 +90,6 @@ export function isFarBelow(low: Values, high: Values, assumesReset = true): bool
   const slack = (CLOCKS_APART_MS + betweenMs) * Math.max(low.pace, high.pace);
   const mayBeReset = assumesReset && low.fromMs > high.untilMs && low.least <= slack;
   return !mayBeReset && high.least > low.most + slack;
-}
-
-/** Takes two copies for start times, and checks whether one process had started while the other was still scraped. */
-export function ranSideBySide(one: Values, other: Values): boolean {
-  const [earlier, later] = one.last < other.last ? [one, other] : [other, one];
-  return mayBeStartTime(earlier.last) && earlier.last < later.last && 1000 * later.last < earlier.untilMs;
 }
 
 /**

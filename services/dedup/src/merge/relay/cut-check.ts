@@ -1,7 +1,6 @@
 // Checks by the samples themselves what the headers have suggested. Any doubt leaves the target to the table.
-import type { SeriesTable } from '@tandem/prometheus/series';
+import { mayBeStartTime, type SeriesTable } from '@tandem/prometheus/series';
 
-import { mayBeStartTime } from '../decide/values.ts';
 import type { OutputView } from '../output-view.ts';
 import type { Decoded } from '../sent/decoded.ts';
 import type { CounterFlags, Listed } from '../sent/listed.ts';
