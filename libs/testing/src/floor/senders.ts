@@ -39,8 +39,10 @@ export class Senders {
       const ordered = [...own.values()].sort((a, b) => a.arrivedMs - b.arrivedMs);
       const heardMs = ordered.map(({ arrivedMs }) => arrivedMs);
       this.#heardMs.set(replica, heardMs);
-      // Stale markers alone do not show how late a sender is, because Prometheus backdates some.
-      const timed = ordered.filter(({ hasValue }) => hasValue);
+      // Old stale markers alone do not show how late a sender is, because Prometheus backdates some.
+      const timed = ordered.filter(
+        ({ hasValue, arrivedMs, newestMs }) => hasValue || newestMs >= arrivedMs - BATCHES_MS,
+      );
       this.#lateMs.set(replica, [...lateArrivals(timed, (atMs) => atMs), ...lateArrivals(timed, shownMs)]);
     }
   }
