@@ -179,7 +179,19 @@ const WITH_ELECTED: readonly Row[] = [
   ['only the standby has ended that target', { a: '100', b: '95 110!', now: 162 }, 'ended: b 110'],
 ];
 
+/** The elected replica has been chosen by an operator although it was silent. The standby has timestamps of its own. */
+const PINNED: Case = {
+  from: 'b',
+  b: '88 100 124',
+  now: 130,
+  electedFrom: 105,
+  isSteady: false,
+  signs: { ...away, scrapedUntilMs: () => 0 },
+};
+
 const WITH_STANDBY: readonly Row[] = [
+  ['a pinned replica has been silent for less than the window', { ...PINNED, heard: { a: 20 } }, 'wait'],
+  ['a pinned replica has been silent for longer', { ...PINNED, heard: { a: 5 } }, 'hole: b 124'],
   ['the elected replica is back', { from: 'b', a: '112', b: '100 115', now: 115 }, 'elected: a 112'],
   ['its scrape is too near the last one', { from: 'b', a: '103', b: '100 115', now: 115 }, 'wait'],
   [

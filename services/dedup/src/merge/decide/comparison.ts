@@ -215,10 +215,10 @@ export class Comparison {
     trace.position = piece.position(at);
   }
 
-  /** Returns the time up to which the source's values count. A series that is behind its cohort falls only from its own. */
+  /** Returns the time up to which the source's values count. The elected replica answers only to those in the output. */
   #shownUntilMs(row: number): number {
     const { view, emitted, choice } = this.#move;
-    const isTakenOver = choice.replica === view.situation.elected && view.isRunning(row);
+    const isTakenOver = choice.replica === view.situation.elected;
     return Math.min(emitted.lastMs, isTakenOver ? view.table.lastMs(row) : Infinity);
   }
 

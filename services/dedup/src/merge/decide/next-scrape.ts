@@ -194,7 +194,9 @@ function hasHadItsChance({ emitted, copies, situation, signs }: Facts, other: Pr
     isBacklog(other.reachedMs, other.heardAtMs) ||
     mayReorder(situation, choice.replica) ||
     signs.scrapedUntilMs() < situation.clockMs - QUEUES_APART_MS - SILENCE_MS;
-  if (isUsual && !(isElected && mayHaveBacklog())) return true;
+  // An operator can pin a replica that is dead.
+  const mayReturn = other.silentMs <= situation.windowMs;
+  if (isUsual && !(isElected && mayReturn && mayHaveBacklog())) return true;
   const holeMs = lastMs + HOLE_INTERVALS * intervalMs;
   const isBacklogWhole = situation.awaitsBacklogs && !situation.mayLackRequest;
   const mayBeOvertaken = other.mayOvertake && !isBacklogWhole && timeMs > holeMs;

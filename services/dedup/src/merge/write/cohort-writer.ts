@@ -199,8 +199,8 @@ export class CohortWriter {
     const own = progressOf(situation, situation.elected);
     if (own === undefined || !view.isLive(row)) return false;
     const isSilent = own.silentMs > BATCHES_MS;
-    // A series that comes and goes must not stay away for a replica that may be dead.
-    if (isSilent && table.hasEnded(row)) return false;
+    // A series that comes and goes, or keeps no interval, must not stand still for a replica that may be dead.
+    if (isSilent && (table.hasEnded(row) || table.steadySteps(row) === 0)) return false;
     const isLate = isSilent || own.heardAtMs - own.reachedMs > BATCHES_MS;
     const lags = isLate && own.reachedMs < timestampMs + QUEUES_APART_MS;
     const isHole = timestampMs - table.lastMs(row) > HOLE_INTERVALS * table.intervalMs(row);
