@@ -84,6 +84,7 @@ function decide({
       isAway: false,
       scrapedUntilMs: () => Infinity,
       showsInterval: true,
+      isFirstRound: false,
       hasSuccessor: false,
       hasLostUp: false,
       visitors: [],

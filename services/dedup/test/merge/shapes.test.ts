@@ -181,6 +181,20 @@ test.each([
 });
 
 test.each([
+  { a: [4.1, 6.4, 8.6], b: [1.6, 6.8, 11.2] },
+  { a: [12.7, 13.8, 14.9], b: [0.9, 5.3, 5.7] },
+])('the first round of scrapes at $a that share their up shows no interval, and so no hole', async ({ a, b }) => {
+  const loops = a.map((phase, n): Loop => ({
+    labels: { job: 'kubelet', instance: 'node' },
+    every: 15,
+    phases: { a: phase, b: b[n] ?? 0 },
+    shows: () => [[`load_${n}`, {}, 1]],
+  }));
+  const { sent, stored } = await play({ seconds: 120, loops: [...background(), ...loops] });
+  expect(kubeletTimes(named(stored, 'up'), 0)).toEqual(kubeletTimes(named(sent.a, 'up'), 0));
+});
+
+test.each([
   [1, 3],
   [3, 1],
   [2, 10],

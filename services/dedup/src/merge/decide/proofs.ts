@@ -1,7 +1,7 @@
 // Tells whether a standby's offer proves that the elected replica lacks something. It is pure.
 import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 
-import { JITTER, USUAL_SPREAD } from '../evidence/pace.ts';
+import { JITTER, shortestStepMs, USUAL_SPREAD } from '../evidence/pace.ts';
 import type { Copies, Scrape } from '../sent/cohorts.ts';
 import { dueMs, electedClockMs } from '../situation.ts';
 import { REMOVAL_INTERVALS } from '../waits.ts';
@@ -28,10 +28,11 @@ function isProven(facts: Facts, offer: Offer): boolean {
       (offer.scrape.kind === 'end' || signs.rivalOf(offer.replica) === 'none')
     );
   }
+  const theirs = copies.get(offer.replica) ?? [];
+  if (signs.isFirstRound && !(Math.abs(shortestStepMs(theirs) - intervalMs) <= JITTER * intervalMs)) return false;
   if (isUsualPause(copies, elected, offer.replica) || isAfterLongerPause(facts, elected, offer)) return false;
   if (hasTwoInside(facts, offer)) return true;
   const { kind, timeMs } = elected.scrape;
-  const theirs = copies.get(offer.replica) ?? [];
   if (!isInDoubt(facts) || signs.report === 'awaited') return false;
   // A scrape from before the failure may be the last one of a target that has gone.
   if (kind !== 'data') return theirs.find((scrape) => scrape.timeMs >= timeMs)?.kind === 'data';

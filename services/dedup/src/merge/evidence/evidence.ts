@@ -66,6 +66,7 @@ export class Evidence {
       isAway: this.isAway,
       scrapedUntilMs: () => this.reports.scrapedUntilMs(),
       showsInterval: this.#moment.view.describe(key, cohort).intervalMs > 0,
+      isFirstRound: describesScrapes(key) && this.#moment.view.table.timestampsOf(row ?? 0).length < 4,
       hasSuccessor: isEnd && report === 'failing' && (await this.#hasSuccessor(upKey ?? key, emitted)),
       hasLostUp: report === 'missed' && this.reports.hasEndedSince(upKey ?? key, emitted.lastMs),
       adding,

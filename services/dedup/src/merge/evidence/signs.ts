@@ -24,6 +24,8 @@ export interface Signs {
   readonly isAway: boolean;
   /** Whether the output shows the cohort's interval, and not only a standby's scrapes. */
   readonly showsInterval: boolean;
+  /** Whether it is an `up` or a `scrape_*` with so few samples that they may be one round of scrapes that share it. */
+  readonly isFirstRound: boolean;
   /** Whether the elected replica has just begun another target of the same job. */
   readonly hasSuccessor: boolean;
   /** Whether the `up` of its scrape has ended since its last scrape, although the elected replica has not removed it. */
