@@ -240,9 +240,13 @@ export class CohortDecision {
     return this.#session.moment.view.kindsOf(this.#key, this.#cohort).rows;
   }
 
-  /** The cohort with only the interval that the output shows. Timestamps of its own can be steady there by chance. */
+  /**
+   * The cohort as far as it shows a missing request. Only the output's interval counts, but timestamps of its own can be
+   * steady there by chance. A scrape that dedup has left out leaves no hole.
+   */
   get #paced(): Emitted {
-    return { ...this.#known, isSteady: this.#emitted.isSteady };
+    const lastMs = Math.max(this.#known.lastMs, this.#writer.unfitMs);
+    return { ...this.#known, lastMs, isSteady: this.#emitted.isSteady };
   }
 
   #describe(): void {

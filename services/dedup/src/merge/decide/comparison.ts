@@ -169,13 +169,13 @@ export class Comparison {
     const isSpelledOtherwise = this.#hasOwnSeries.old && this.#hasOwnSeries.fresh;
     if (count.apart > APART_SHARE * count.compared || (isFill && (isSpelledOtherwise || this.#lacksContinued)))
       return 'differs';
-    // One value in each copy shows no pace, so nothing tells that both are of the same counter.
-    if (count.compared === 0 && declared.moved > declared.behind) return 'differs';
     // A scrape that is later than the clocks can be apart was not taken earlier, whatever its values say.
     const { timeMs } = choice.scrape;
     // A clock that is ahead and a request that is late can hide each other, so a declared counter gets the full distance.
     const apartMs = declared.moved > 0 ? CLOCKS_APART_MS : Math.min(CLOCKS_APART_MS, this.#skewMs);
     const isNear = choice.scrape.kind !== 'end' && timeMs - emitted.lastMs <= apartMs;
+    // One value in each copy shows no pace, so nothing tells that both are of the same counter.
+    if (count.compared === 0 && declared.moved > (isNear ? declared.behind : 0)) return 'differs';
     // A gauge can rise twice by chance, so guessed counters count only where no declared one has changed.
     const { moved, behind } = declared.moved > 0 ? declared : guessed;
     return isNear && behind > moved / 2 ? 'behind' : 'same';

@@ -1,4 +1,5 @@
 import type { Delivery, SeriesTruth } from '../judge.ts';
+import { shownMs } from './jump.ts';
 import { type Request, send } from './queues.ts';
 import { Random } from './random.ts';
 import { scrapeCluster, type Scraped } from './scrapes.ts';
@@ -7,6 +8,9 @@ import { idOf, type Series, type World } from './world.ts';
 const QUEUES_APART_MS = 30_000;
 /** A replica that is cut off for this long counts as stopped, so the rest of its last scrape is not waited for. */
 const STOPPED_MS = 10_000;
+
+/** The default of `ingest.max_future`. A Prometheus behind a tracker has the same limit. */
+const MAX_FUTURE_MS = 600_000;
 
 /** Everything that the senders of a world did. */
 export interface History {
@@ -24,7 +28,8 @@ export function historyOf(world: World): History {
   const lostMs = new Map<string, number[]>();
   const all = world.clusters.flatMap((cluster) => {
     const { samples, intervals } = scrapeCluster(cluster, world.durationMs, random);
-    const requests = [...samples].flatMap(([replica, scraped]) => send(world, cluster, replica, scraped, random));
+    const tried = [...samples].flatMap(([replica, scraped]) => send(world, cluster, replica, scraped, random));
+    const requests = tried.flatMap((request) => withoutFarFuture(request, world));
     requests.sort((x, y) => x.atMs - y.atMs);
     const deliveries = new Map<Series, Delivery[]>(Array.from(intervals.keys(), (series) => [series, []]));
     const heardMs = new Map<string, number[]>(cluster.replicas.map(({ name }) => [name, []]));
@@ -65,4 +70,11 @@ export function historyOf(world: World): History {
     return requests;
   });
   return { requests: all.sort((x, y) => x.atMs - y.atMs), truths, lostMs };
+}
+
+/** Leaves out the samples that both ingest and the tracker's store refuse. */
+function withoutFarFuture(request: Request, { jump }: World): Request | readonly Request[] {
+  const nowMs = Math.max(request.atMs, shownMs(jump, 'ingest', request.atMs));
+  const samples = request.samples.filter(({ timestampMs }) => timestampMs <= nowMs + MAX_FUTURE_MS);
+  return samples.length === 0 ? [] : { ...request, samples };
 }
