@@ -126,7 +126,9 @@ function replacedMs(kept: Kept, at: number, { target }: Surroundings): number {
   // A series that the store does not show needs no end.
   const shownMs = kept.ours.findLast((stored) => stored.timestampMs < timestampMs)?.timestampMs ?? -Infinity;
   if (stale && shownMs < timestampMs - LOOKBACK_MS) return -Infinity;
-  if (stale && before?.stale === true) return before.storedMs;
+  const ends = stale ? [kept.ours.findLast((stored) => stored.timestampMs < timestampMs), before] : [];
+  const end = ends.find((stored) => stored?.stale === true);
+  if (end !== undefined) return end.storedMs;
   if (stale && before !== undefined && isReadAgain(kept, sample, before)) return before.storedMs;
   const isInPlace = ({ source, timestampMs: otherMs }: Traced): boolean =>
     source?.replica !== replica && Math.abs(otherMs - scrapeTimeOf(sample)) <= kept.placeMs;

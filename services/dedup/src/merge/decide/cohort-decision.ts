@@ -328,7 +328,9 @@ export class CohortDecision {
     const isFill = replica !== elected.replica;
     // Those series would stand beside the standby's, but a marker might end what a late elected replica continues.
     if (comparison.lacksUnended && !this.#hasElectedPassed(scrape)) return 'wait';
-    const verdict = await this.#verdictOf(comparison);
+    // Without the source's copy, as after the clock was set back, nothing shows that the standby has the same counters.
+    const isUncompared = isFill && !copies.has(emitted.source) && !describesScrapes(this.#key);
+    const verdict = isUncompared ? 'differs' : await this.#verdictOf(comparison);
     // Counters that differ by replica leap at an election in any case, once the new replica sends them.
     const mustMove =
       !isFill && (scrape.kind === 'end' || parts.some(({ piece }) => isOwed(view.situation, piece.sent)));

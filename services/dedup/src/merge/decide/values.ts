@@ -120,13 +120,15 @@ export function isBehind(old: Values, fresh: Values, skewMs: number): boolean {
   }
   // A replica that has missed the time before a reset cannot show it, but the source's later scrapes do.
   if (fresh.fromMs > old.untilMs && fresh.least <= old.resetTo) return false;
+  if (!Number.isNaN(old.resetTo) && fresh.untilMs - old.untilMs > skewMs) return false;
   // The source has shown the new replica's reset if it fell at about that time, or is nearer to the values after it.
   const fromAfter = old.last - fresh.last + pace * (fresh.untilMs - old.untilMs);
   const fromBefore = Math.abs(fresh.fellFrom - old.last + pace * (old.untilMs - fresh.fellAtMs));
   // A replica that was away when the source fell shows that reset only once it is back.
   const wasAway = fresh.fellFromMs < old.fellAtMs && old.last - fresh.last <= explained;
   // Suppose that the source fell from 9000 and is now at 40. If the new replica falls from 45, the counter was reset again.
-  const isSecond = fresh.fellFrom <= old.last + explained && fresh.fellFrom - old.last < old.fellFrom - fresh.fellFrom;
+  const isNearerToLast = Math.abs(fresh.fellFrom - old.last) < Math.abs(fresh.fellFrom - old.fellFrom);
+  const isSecond = fresh.fellFrom <= old.last + explained && isNearerToLast;
   const isShown = old.hasFallen
     ? !isSecond && (wasAway || fresh.fellAtMs - old.fellAtMs <= CLOCKS_APART_MS)
     : fromAfter < fromBefore || (pace > 0 && fresh.fellFrom > old.last + explained);

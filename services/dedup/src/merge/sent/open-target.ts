@@ -126,11 +126,15 @@ export class OpenTarget {
     let samples = 0;
     for (const part of parts) {
       const { piece } = part;
-      if (piece.sent.replica !== situation.elected || piece.sent.arrivedMs < fromMs) continue;
+      const { replica, arrivedMs } = piece.sent;
+      if (replica !== situation.elected || arrivedMs < situation.electedFromMs) continue;
       for (let at = part.firstNew(table); at < piece.length; at++) {
         const row = piece.row(at);
         const timestampMs = piece.timestampMs(at);
         if (timestampMs <= table.lastMs(row) || timestampMs <= afterMs) continue;
+        // A stale marker can wait for one interval more.
+        const longerMs = piece.isStale(at) && view.isRunning(row) ? table.intervalMs(row) || 0 : 0;
+        if (arrivedMs < fromMs - longerMs) continue;
         // No series starts with a sample from before a move, so such a one is not waiting.
         if (!view.isRunning(row) && timestampMs < (replacedMs ??= view.replacedMs(this.key))) continue;
         rows?.add(row);

@@ -289,7 +289,7 @@ export class CohortWriter {
 
   /** Returns the samples that may be emitted, oldest first. Of two with one timestamp, the first to arrive is first. */
   #pick({ replica, fromMs, untilMs, afterMs, arrivedFromMs }: Take, emitted: Emitted): readonly Picked[] {
-    const { source, intervalMs } = emitted;
+    const { intervalMs } = emitted;
     const { view } = this.#moment;
     const { table, situation } = view;
     const { copies } = this.#cohort;
@@ -332,7 +332,7 @@ export class CohortWriter {
           timeMs >= fromMs ||
           (view.isRunning(row)
             ? (timeMs > afterMs || isWaiting) &&
-              (!isStale || source === replica || (isWaiting && !isFilledAt(row, timeMs)))
+              (!isStale || view.sourceOf(row) === replica || (isWaiting && !isFilledAt(row, timeMs)))
             : sent.arrivedMs >= startsFromMs && timeMs >= (replacedMs ??= view.replacedMs(this.#key)));
         if (isTaken) picks.push({ sent, row, timestampMs, isStale, piece, at });
       }
