@@ -146,7 +146,7 @@ export const DEDUP_METRICS = {
   }),
   wentPlain: counter({
     name: 'tandem_dedup_plain_streams_total',
-    help: "Times that a cluster or shard forwarded only its elected replica for some minutes, because the log's clock stepped back, a replica's leapt ahead, or all replicas stayed over a minute behind.",
+    help: "Times that a cluster or shard forwarded only its elected replica for some minutes, because a clock of Tandem was wrong, a replica's leapt ahead, or all replicas stayed over a minute behind.",
     labels: ['reason'],
   }),
   reread: counter({

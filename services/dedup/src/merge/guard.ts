@@ -1,7 +1,7 @@
 // Says when the merge's assumptions do not hold, so that the stream has to go plain (SPEC.md, "The guard"). It is pure.
 import type { LogRecord } from '@tandem/log';
-import { CLOCKS_APART_MS } from '@tandem/prometheus/series';
-import type { SamplesHeaders } from '@tandem/records';
+import { CLOCKS_APART_MS, isFarAhead } from '@tandem/prometheus/series';
+import { readHeader, type SamplesHeaders } from '@tandem/records';
 
 import { type CatchUp, isCatchingUp, OVERTAKEN_MS } from '../election/catch-up.ts';
 import type { ReplicaLife } from '../election/replica-life.ts';
@@ -13,10 +13,16 @@ import { BATCHES_MS, SILENCE_MS } from './waits.ts';
  *
  * - `clock-stalled`: the log's clock shows an earlier time than before, so no wait would end until it is back there.
  * - `clock-set-back`: ingest and the sender agree with that clock, so the times that dedup remembers are wrong.
+ * - `clocks-apart`: ingest has received a request long after the log's time for it, so one of their clocks is wrong.
  * - `sender-clock-ahead`: a replica's clock has leapt ahead, so timestamps do not tell which of two scrapes came first.
  * - `senders-behind`: all replicas stay far behind Tandem's clock, so that clock would not show such a leap.
  */
-export type FailedAssumption = 'clock-stalled' | 'clock-set-back' | 'sender-clock-ahead' | 'senders-behind';
+export type FailedAssumption =
+  | 'clock-stalled'
+  | 'clock-set-back'
+  | 'clocks-apart'
+  | 'sender-clock-ahead'
+  | 'senders-behind';
 
 /**
  * A stream stays plain for this long after an assumption has failed. Dedup soon knows the replicas again once its own
@@ -25,6 +31,7 @@ export type FailedAssumption = 'clock-stalled' | 'clock-set-back' | 'sender-cloc
 export const PLAIN_MS: Readonly<Record<FailedAssumption, number>> = {
   'clock-stalled': 120_000,
   'clock-set-back': 120_000,
+  'clocks-apart': 120_000,
   'sender-clock-ahead': 300_000,
   'senders-behind': 300_000,
 };
@@ -34,8 +41,9 @@ const REFUSED_AHEAD_MS = 600_000;
 
 /** @param clockMs the partition's clock before the record, Unix ms */
 export function failedAssumption(record: LogRecord, clockMs: number): FailedAssumption | undefined {
-  if (record.timestampMs >= clockMs - STEADY_MS) return undefined;
-  return setsClockBack(record, clockMs) ? 'clock-set-back' : 'clock-stalled';
+  const { timestampMs, headers } = record;
+  if (timestampMs < clockMs - STEADY_MS) return setsClockBack(record, clockMs) ? 'clock-set-back' : 'clock-stalled';
+  return isFarAhead(readHeader(headers, 'receivedAtMs'), timestampMs) ? 'clocks-apart' : undefined;
 }
 
 /**

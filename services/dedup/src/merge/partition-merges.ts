@@ -30,6 +30,7 @@ import { SILENCE_MS } from './waits.ts';
 const DEGRADED_MS = 900_000;
 
 const STEPPED_BACK = "the log's clock has stepped back, so only the elected replicas are forwarded for two minutes";
+const CLOCKS_APART = "ingest's clock is ahead of the log's, so only the elected replicas are forwarded for two minutes";
 const LEAPT_AHEAD = "a replica's clock has leapt ahead, so only the elected replica is forwarded for five minutes";
 const STAY_BEHIND =
   "all replicas stay over a minute behind, or Tandem's clock is ahead, so only the elected replica is forwarded";
@@ -67,7 +68,7 @@ export class PartitionMerges {
       const { tenant, cluster } = state.stream.name;
       const mayHaveGaps = `cluster "${cluster}" of tenant "${tenant}" may have gaps`;
       if (nowMs < state.plainUntilMs)
-        return `${mayHaveGaps}, because the log's clock has stepped back or a replica's has leapt ahead, or all replicas stay over a minute behind`;
+        return `${mayHaveGaps}, because a clock of Tandem is wrong, a replica's has leapt ahead, or all replicas stay over a minute behind`;
       return open.unmergedAtMs > nowMs - DEGRADED_MS
         ? `${mayHaveGaps}, because its merge was over its memory budget`
         : [];
@@ -111,8 +112,10 @@ export class PartitionMerges {
     const merges = this.all.filter(({ state }) => failed === 'clock-set-back' || state.plainUntilMs <= nowMs);
     if (merges.length === 0) return undefined;
     const { logger, partition } = this.#options;
-    const fields = { partition, streams: merges.length, seconds: (nowMs - record.timestampMs) / 1000 };
-    transaction.afterCommit(() => logger.warn(fields, STEPPED_BACK));
+    const isApart = failed === 'clocks-apart';
+    const laterMs = isApart ? (readHeader(record.headers, 'receivedAtMs') ?? nowMs) : nowMs;
+    const fields = { partition, streams: merges.length, seconds: (laterMs - record.timestampMs) / 1000 };
+    transaction.afterCommit(() => logger.warn(fields, isApart ? CLOCKS_APART : STEPPED_BACK));
     return this.#goPlain(merges, failed, record, transaction);
   }
 
@@ -174,7 +177,7 @@ export class PartitionMerges {
   ): Promise<void> {
     const { metrics, store } = this.#options;
     const position = this.positionOf(record, transaction);
-    const fromMs = failed === 'clock-set-back' ? record.timestampMs : position.nowMs;
+    const fromMs = failed === 'clock-set-back' ? record.timestampMs : Math.max(position.nowMs, record.timestampMs);
     for (const merge of merges) {
       await merge.goPlain(position, fromMs + PLAIN_MS[failed]);
       store(merge.state.stream.id, transaction);

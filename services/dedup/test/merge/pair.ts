@@ -20,6 +20,8 @@ export interface Request {
   readonly isLabel?: true;
   /** The seconds by which Tandem's clock is off at that time. */
   readonly off?: number;
+  /** The seconds by which ingest's clock is ahead of the log's. */
+  readonly ingestAhead?: number;
   /** The header of that name. */
   readonly counters?: string;
 }
@@ -54,7 +56,8 @@ function labelsOf(series: string, replica: string): { readonly name: string; rea
   return Object.entries(labels).map(([label, value]) => ({ name: label, value }));
 }
 
-export function recordOf({ at, replica, points, isGuest, isLabel, counters, off = 0 }: Request): TestRecord {
+export function recordOf(request: Request): TestRecord {
+  const { at, replica, points, isGuest, isLabel, counters, off = 0, ingestAhead = 0 } = request;
   const series = points.map(([name, seconds, value]) => ({
     labels: labelsOf(name, replica),
     samples: [{ value: value === 'stale' ? NaN : value, stale: value === 'stale', timestampMs: T0 + seconds * 1000 }],
@@ -70,7 +73,7 @@ export function recordOf({ at, replica, points, isGuest, isLabel, counters, off 
     protocol: '1.0',
     samples: points.length,
     span: { minTimestampMs, maxTimestampMs },
-    receivedAtMs: timestampMs,
+    receivedAtMs: timestampMs + 1000 * ingestAhead,
     downTargets,
     upSamples,
     ...(isLabel && { isLabel }),

@@ -62,7 +62,7 @@ describe('samples that wait at a hole', () => {
     await send(['a', 'b'].flatMap((replica) => scrapes(replica, 'up', { every: 10, from: -3600, until: -3500 })));
     expect(timesOf('x').slice(-2)).toEqual([130, 140]);
     expect(await text()).toContain('tandem_dedup_plain_streams_total{reason="clock-set-back"} 1');
-    expect(service.status().degraded).toEqual([expect.stringContaining("the log's clock has stepped back")]);
+    expect(service.status().degraded).toEqual([expect.stringContaining('a clock of Tandem is wrong')]);
     await send(['a', 'b'].flatMap((replica) => scrapes(replica, 'up', { every: 10, from: -3500, until: -3460 })));
     expect(service.status().degraded).toEqual([]);
     await service.stop();
@@ -73,6 +73,17 @@ describe('samples that wait at a hole', () => {
     await send([{ at: 150.2, off: -20, replica: 'a', points: [['x', 150, 150]] }]);
     expect(timesOf('x').slice(-3)).toEqual([130, 140, 150]);
     expect(await text()).toContain('tandem_dedup_plain_streams_total{reason="clock-stalled"} 1');
+    await service.stop();
+  });
+
+  test.each([
+    { ingestAhead: 29, isPlain: false },
+    { ingestAhead: 31, isPlain: true },
+  ])("leave at once if ingest's clock is far ahead of the log's: %j", async ({ ingestAhead, isPlain }) => {
+    const { service, send, timesOf, text } = await started(HOLE);
+    await send([{ at: 149, ingestAhead, replica: 'b', points: [['y', 149, 1]] }]);
+    expect((await text()).includes('tandem_dedup_plain_streams_total{reason="clocks-apart"} 1')).toBe(isPlain);
+    if (isPlain) expect(timesOf('x').slice(-2)).toEqual([130, 140]);
     await service.stop();
   });
 

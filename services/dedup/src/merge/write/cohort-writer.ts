@@ -203,7 +203,8 @@ export class CohortWriter {
     if (isSilent && (table.hasEnded(row) || table.steadySteps(row) === 0)) return false;
     const isLate = isSilent || own.heardAtMs - own.reachedMs > BATCHES_MS;
     const lags = isLate && own.reachedMs < timestampMs + QUEUES_APART_MS;
-    const isHole = timestampMs - table.lastMs(row) > HOLE_INTERVALS * table.intervalMs(row);
+    const intervalMs = table.intervalMs(row) || this.#before.intervalMs;
+    const isHole = timestampMs - table.lastMs(row) > HOLE_INTERVALS * intervalMs;
     return isHole && (lags || own.mayOvertake);
   }
 
