@@ -167,7 +167,7 @@ async function runAgain(withCrashes: SimulatedStorage): Promise<SimulatedStorage
 
 /**
  * Returns a topic's records by key. It omits offsets, which depend on transaction boundaries, and the partition-wide
- * watermarks and `high-ts`.
+ * watermarks and the other headers that depend on takeovers (SPEC.md, M5).
  */
 function contents(storage: SimulatedStorage, topic: string): unknown {
   const byKey: Record<string, unknown[]> = {};
@@ -175,7 +175,9 @@ function contents(storage: SimulatedStorage, topic: string): unknown {
     if (isWatermark(headers)) continue;
     const own = Object.entries(headers).filter(
       ([header]) =>
-        !['high-ts', 'watermark', 'own-watermark', 'held-ts', 'held-marker-ts', 'behind-ts'].includes(header),
+        !['high-ts', 'watermark', 'own-watermark', 'held-ts', 'held-marker-ts', 'behind-ts', 'backlog-ends'].includes(
+          header,
+        ),
     );
     const name = Buffer.from(key ?? []).toString('latin1');
     (byKey[name] ??= []).push({ headers: Object.fromEntries(own), value: Buffer.from(value ?? []).toString('base64') });
@@ -206,7 +208,10 @@ describe('exactly once', () => {
               .map((sample) => Number(sample.slice(3)));
           for (const cluster of output.keys()) expect(timesIn(cluster)).toEqual(ascending(timesIn(cluster)));
           const unpaired = sent.filter(({ replica }) => replica === undefined).flatMap(({ samples }) => samples);
-          expect(timesIn('')).toEqual(ascending(unpaired.filter(([series]) => series === name).map(([, at]) => at)));
+          const times = unpaired.filter(([series]) => series === name).map(([, at]) => at);
+          // A store would keep those in order. Dedup may add one that was overtaken.
+          expect(timesIn('')).toEqual(expect.arrayContaining([...ascending(times)]));
+          expect(times).toEqual(expect.arrayContaining([...timesIn('')]));
         }
       }),
       { numRuns: testRuns(120) },

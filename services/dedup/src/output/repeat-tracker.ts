@@ -140,7 +140,10 @@ export class RepeatTracker {
   #twinMs(row: number, timestampMs: number, isWithOtherReplica: boolean): number {
     const { table } = this.#options;
     const longestMs = isWithOtherReplica ? Infinity : table.lastMs(row) - timestampMs;
-    const intervalMs = table.intervalMs(row, timestampMs) || Math.min(longestMs, SLOWEST_SCRAPE_MS);
+    const timesMs = table.timestampsOf(row);
+    // Even where the replica changes, two samples are half an interval apart.
+    const boundsMs = timesMs.slice(1).map((earlierMs, at) => 2 * ((timesMs[at] ?? Infinity) - earlierMs));
+    const intervalMs = table.intervalMs(row, timestampMs) || Math.min(longestMs, SLOWEST_SCRAPE_MS, ...boundsMs);
     return Math.floor((intervalMs * HOLE_INTERVALS) / 2);
   }
 

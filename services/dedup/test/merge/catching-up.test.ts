@@ -22,9 +22,13 @@ function vmagent(replica: string, from: number): Request[] {
 function throughOutage(requests: readonly Request[], until: number, random: Random): Request[] {
   const wakes = Array.from({ length: QUEUES }, () => until + RETRY * random.next());
   const first = requests.findIndex(({ at }) => at >= OUTAGE_FROM);
+  const firstWake = Math.min(...wakes);
+  // A sender that comes back with a fresh request looks like one that has restarted, and gets the plain way.
+  const isFresh = firstWake - (requests[first + wakes.indexOf(firstWake)]?.at ?? 0) <= 15;
+  if (isFresh) return throughOutage(requests, until, random);
   return requests.map((request, index) => {
     if (index < first) return request;
-    return { ...request, at: Math.max(request.at, wakes[index - first] ?? Math.min(...wakes) + index / 1000) };
+    return { ...request, at: Math.max(request.at, wakes[index - first] ?? firstWake + index / 1000) };
   });
 }
 

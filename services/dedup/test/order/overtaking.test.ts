@@ -27,7 +27,7 @@ const PASS: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides
 const RETRY = 66;
 const SEEDS = Array.from({ length: testRuns(12) }, (_, n) => testSeed() + n);
 /** In these stories a series begins just before or during the outage, or is left without an end for many minutes. */
-const RARE_SEEDS = [75_505_582, 75_505_594, 75_505_643, 75_505_648, 31_337_009, 61_702_855];
+const RARE_SEEDS = [75_505_582, 75_505_594, 75_505_643, 75_505_648, 31_337_009, 61_702_855, 20_270_232];
 /** In this one, a sender's very first request is part of a backlog. */
 const LATE_START_SEED = 20_270_118;
 /** In these, the first samples of a series are overtaken, or its last ones are retried minutes later. */

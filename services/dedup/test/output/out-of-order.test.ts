@@ -6,6 +6,7 @@ import * as fc from 'fast-check';
 import type { DedupSettings } from '../../src/index.ts';
 import {
   bodiesOf,
+  clockRecord,
   createInstance,
   emitted,
   recordOf,
@@ -89,6 +90,9 @@ describe('out-of-order samples', () => {
           PASS,
           storage,
         );
+        // What waits at a hole leaves once time has passed.
+        storage.append(TOPICS.samples, 0, [clockRecord(1500)]);
+        await runDedup([], PASS, storage);
         const sent = new Set([...before, ...after].flat().map((seconds) => `x@${seconds}`));
         expect(emitted(storage).toSorted()).toEqual([...sent].toSorted());
       }),

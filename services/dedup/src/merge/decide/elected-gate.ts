@@ -129,7 +129,9 @@ export class ElectedGate implements SampleGate {
     if (timestampMs - table.lastMs(row) <= HOLE_INTERVALS * intervalMs) return 'passes';
     // Two samples show no beat yet, so this hole may be a real one.
     const isYoung = intervalMs > 0 && table.timestampsOf(row).length < 3;
-    if (isYoung && this.#mayHaveOvertaken(timestampMs)) return 'waits';
+    // Timestamps of its own may always be old, so it counts how much older than usual this one is.
+    const scrapedMs = Math.min(this.#sent.newestMs, timestampMs + table.seenMs(row) - table.lastMs(row));
+    if (isYoung && this.#mayHaveOvertaken(scrapedMs)) return 'waits';
     if (!this.#canFill) return 'passes';
     return this.#hasBeat(finding, row) || this.#isTroubled(finding, table.seenMs(row)) ? 'looked-at' : 'passes';
   }
