@@ -1,5 +1,6 @@
 // The floor of the stream: what a Prometheus keeps of Tandem's output is never worse than what it keeps behind a plain
-// HA tracker, which forwards all that the elected replica sends. This judge has no excuses.
+// HA tracker, which forwards all that the elected replica sends. It knows no kinds of fault. It lets a
+// sample be missing only where another scrape stands in its place, or where a counter would fall.
 import { falseSteps } from './counters.ts';
 import { type Delivered, keptOf, type PairRun, type Point, pointText, type SeriesRun, type Stored } from './run.ts';
 import { Senders } from './senders.ts';

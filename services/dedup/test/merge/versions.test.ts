@@ -58,9 +58,10 @@ describe.each(Object.entries(RENAMES))('a change of %s', (name, renamed) => {
       2,
     );
     for (const metric of ['memory', 'node:memory']) {
-      // A restarted replica does not end its old series, so the plain way has both for five minutes.
+      // A restarted replica does not end its old series, so the plain way has both for five minutes. After a reload,
+      // it has both for two milliseconds.
       expect(excess(stored, metric, 3, 700).length).toBeLessThanOrEqual(
-        how === 'restart' && first === 'a' ? excess(sent.a, metric, 3, 700).length + every : 0,
+        excess(sent.a, metric, 3, 700).length + (how === 'restart' && first === 'a' ? every : 0),
       );
       expect(instant(named(stored, metric), 700, 'afterwards')).toHaveLength(3);
     }
