@@ -46,3 +46,18 @@ test.each(FAULTS)('so is its successor, when the elected replica $fault', async 
   const { stored } = await play({ seconds: 300, loops: [...background(), loop], stops });
   expect(widestGap(named(stored, 'process_cpu_seconds_total'))).toBeLessThanOrEqual(23);
 });
+
+test.each([13.6, 5, 11])('without a start time, a reset that only one replica saw tells it (phase %d)', async (b) => {
+  const secondsOf = (replica: Replica, at: number): number => (replica === 'a' && at > 60 ? at - 20 : at + 55);
+  const loop: Loop = {
+    labels: { job: 'self', instance: 'localhost:9090' },
+    every: 15,
+    phases: { a: 13.8, b },
+    shows: (replica, at) =>
+      replica === 'a' && at > 60 && at < 85 ? 'skipped' : [['cpu_total', {}, Math.round(secondsOf(replica, at))]],
+  };
+  const { stored, sent } = await play({ seconds: 300, loops: [...background(), loop], stops: { a: [116, 140] } });
+  const later = (all: typeof stored): readonly number[] =>
+    named(all, 'cpu_total').flatMap(({ at }) => (at > 100 ? at : []));
+  expect(later(stored)).toEqual(later(sent.a));
+});

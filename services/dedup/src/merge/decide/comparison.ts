@@ -279,12 +279,12 @@ export class Comparison {
     if (ranSideBySide({ value: old.last, timeMs: old.untilMs }, { value: fresh.last, timeMs: fresh.untilMs }))
       this.rivalStarts.push({ sent: piece.sent, position });
     // A counter that is reset twice in a row looks like a gauge, but must not leap either.
-    if ((old.isGauge || fresh.isGauge) && this.#distance(false) !== 'far') return;
+    if ((old.isGauge || fresh.isGauge) && this.#distance() !== 'far') return;
     const onlyRises = !old.hasFallen && !fresh.hasFallen;
     // A lone value that is above the other copy's later ones would make the counter fall, whatever its pace.
     const unpaced =
       fresh.fromMs === fresh.untilMs && fresh.untilMs < old.fromMs && fresh.last > old.last ? 'crosses' : undefined;
-    const distance = old.pace + fresh.pace > 0 ? this.#distance(onlyRises) : unpaced;
+    const distance = old.pace + fresh.pace > 0 ? this.#distance() : unpaced;
     // Dedup ignores a counter that the new replica has ended, or its last value would block all later scrapes.
     const isOver = !isHad && fresh.untilMs < this.#move.choice.scrape.timeMs;
     // A counter that the last scrape lacked has had more time to rise, and must not outvote those that fall.
@@ -302,7 +302,7 @@ export class Comparison {
     });
   }
 
-  #distance(onlyRises: boolean): Witness['distance'] {
+  #distance(): Witness['distance'] {
     const { old, fresh } = this.#trace;
     // Nothing depends on a fill, so it needs more than a guess to make a counter fall.
     const isElected = this.#move.choice.replica === this.#move.view.situation.elected;
@@ -310,13 +310,14 @@ export class Comparison {
     const { intervalMs } = this.#move.emitted;
     if (isResetAlone(fresh, old, intervalMs, this.#leadMs) || isResetAlone(old, fresh, intervalMs, -this.#leadMs))
       return 'crosses';
-    return onlyRises && (this.#isAhead(old, fresh) || this.#isAhead(fresh, old)) ? 'crosses' : 'near';
+    return this.#isAhead(old, fresh) || this.#isAhead(fresh, old) ? 'crosses' : 'near';
   }
 
   /** One counter cannot have been higher at an earlier time, unless it was reset where neither replica looked. */
   #isAhead(high: Values, low: Values): boolean {
-    const overlaps = low.fromMs + this.#skewMs <= high.untilMs;
-    return overlaps && high.earlierMs + this.#skewMs <= low.untilMs && high.earlier > low.last;
+    // If the lower copy shows a reset, the higher one has gone on long enough to show it too.
+    const overlaps = (low.hasFallen ? low.fellAtMs : low.fromMs) + this.#skewMs <= high.untilMs;
+    return overlaps && !high.hasFallen && high.earlierMs + this.#skewMs <= low.untilMs && high.earlier > low.last;
   }
 }
 
