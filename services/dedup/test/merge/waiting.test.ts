@@ -83,7 +83,7 @@ describe('samples that wait at a hole', () => {
     const { service, send, timesOf, text } = await started(HOLE);
     await send([{ at: 149, ingestAhead, replica: 'b', points: [['y', 149, 1]] }]);
     expect((await text()).includes('tandem_dedup_plain_streams_total{reason="clocks-apart"} 1')).toBe(isPlain);
-    if (isPlain) expect(timesOf('x').slice(-2)).toEqual([130, 140]);
+    expect(timesOf('x').includes(140)).toBe(isPlain);
     await service.stop();
   });
 
