@@ -189,7 +189,7 @@ export function builtInAt(
   };
 }
 
-/** Returns the URL of a built-in alert's section in the runbook. The console serves the runbook under `externalUrl`. */
+/** Returns the link that a built-in alert carries to its runbook section, on Tandem's own web server at `externalUrl`. */
 export function runbookLink(alertName: string, externalUrl: string): string {
   return `${externalUrl}/docs/runbook.md#${alertName.toLowerCase()}`;
 }

@@ -2,8 +2,9 @@
 // violations: a crash, another violation or none at all fails it. Whoever mends one moves its seed to the test's own.
 //
 // These failures have no seed:
-// - In the short installation, on a machine so busy that Tandem fell behind, alerts that lasted for 30 s or a minute
-//   never paged: `"firing" for OwnPeriod{edge} … never came from Tandem`.
+// - `installation.chaos.ts` once ran on so busy a machine that Tandem fell behind its senders. Tandem then sent no
+//   notification for alerts that fired for only 30 s or a minute:
+//   `"firing" for OwnPeriod{edge} … never came from Tandem`.
 // - `paging.release.ts` kills both instances of Tandem while Kafka is away. In one run, the receiver was never told
 //   that one of its alerts had resolved.
 // - `network.release.ts` lets forward repeat one request after a fault. In one run, it repeated the samples of three.

@@ -39,7 +39,7 @@ const SLOWER = seriesOf('load', sent(['A', 0, 1], ['b', 20, 'stale'], ['A', 60, 
 const RESET_UNSEEN = seriesOf('work_total', sent(['A', 0, 60_000], ['b', 100, 55_000]), sent(['a', 115, 70_000]));
 const RESET_OFTEN = seriesOf('work_total', sent(['A', 0, 1000], ['b', 15, 16_000], ['b', 30, 16_100]));
 
-/** A standby has filled a series until 20 s. A scrape with a timestamp from the future is lacking. */
+/** The store has the standby's samples up to 20 s. It lacks one that the elected replica scraped at `seconds` and stamped 600 s. */
 function lackingScrapeOf(seconds: number): SeriesRun {
   const series = seriesOf('load', sent(['b', 5, 1], ['b', 20, 1]), sent(['A', 600, 1, 50]));
   const scraped = (sample: Delivered): Delivered =>

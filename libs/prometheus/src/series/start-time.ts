@@ -14,7 +14,10 @@ export function mayBeStartTime(value: number): boolean {
   return value > 1e9;
 }
 
-/** Takes two readings for start times, and checks whether one process had started while the other was still scraped. */
+/**
+ * Compares two replicas' values of `process_start_time_seconds`. Returns true if one replica still scraped the older
+ * process after the newer one had started, so that the newer one is not its restart.
+ */
 export function ranSideBySide(one: LastReading, other: LastReading): boolean {
   const [earlier, later] = one.value < other.value ? [one, other] : [other, one];
   return mayBeStartTime(earlier.value) && earlier.value < later.value && 1000 * later.value < earlier.timeMs;

@@ -291,7 +291,8 @@ export class OutputView {
     if (!this.isRunning(row)) return isStale && !(isOwn && sent.replica === this.situation.elected) ? 'drop' : 'emit';
     const distanceMs = this.distanceMs(sample);
     const intervalMs = table.intervalMs(row);
-    // The output of a series that has had holes shows too long an interval, which must not cost the floor a sample.
+    // Dedup overestimates the interval of a series that has had gaps, and would drop a sample of the elected replica as
+    // a duplicate. For that replica it therefore also uses the distance between its own scrapes.
     const stepMs = Math.min(intervalMs || shownMs, isOwed(this.situation, sent) ? electedStepMs : Infinity);
     if (!isOwn) return !isStale && distanceMs < stepMs / 2 ? 'drop' : 'emit';
     return mayBeFilled && distanceMs > HOLE_INTERVALS * intervalMs ? 'wait' : 'emit';

@@ -221,7 +221,8 @@ export class DedupedHistory {
 
   /** Adds a record's far-ahead samples to the index and returns their number. */
   noteAhead(record: HistoryRecord, headers: DedupedHeaders, index: SeriesIndex, key: string): number {
-    // A clock of Tandem that has been set back since may have hidden that.
+    // If Tandem's clock was ahead when the record came, a future timestamp looked normal then. So dedup also compares
+    // it with the partition's current time.
     const clockMs = this.#logTime();
     const arrivedMs = clockMs === -Infinity ? headers.receivedAtMs : Math.min(headers.receivedAtMs, clockMs);
     if (!isFarAhead(headers.span?.maxTimestampMs, arrivedMs)) return 0;

@@ -194,7 +194,8 @@ function isJustElected(state: ClusterState): boolean {
 
 function isOverdue(state: ClusterState): boolean {
   const { replicas, replica: elected, silentMs, failoverTimeoutMs } = state;
-  // A sender that has just begun has not shown its longest pause yet.
+  // Just after an election, dedup may not have seen the replica's longest pause between requests. Only the failover
+  // timeout then decides whether it is overdue.
   const gapMs = isJustElected(state) ? 0 : (replicas.find(({ replica }) => replica === elected)?.longestGapMs ?? 0);
   return silentMs > Math.min(overdueAfterMs(gapMs), OVERDUE_SHARE * (failoverTimeoutMs ?? Infinity));
 }

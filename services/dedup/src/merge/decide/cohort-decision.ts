@@ -347,7 +347,8 @@ export class CohortDecision {
       return undefined;
     }
     // The rest of the elected replica's scrape may still come, so `leftBehind` usually ends the series that it lacks.
-    // Dedup ends them now only if that replica sends other series in their place, or a query would count both.
+    // If the elected replica sends new series in their place, dedup writes stale markers for the old ones at once, so
+    // that no query counts both.
     const lacking = isFill || (comparison.isChosenWhole && comparison.hasOthers) ? comparison.lacking : [];
     const { timeMs } = scrape;
     const afterMs = Math.max(this.#refused.get(replica) ?? -Infinity, this.#contestedMs);

@@ -77,7 +77,7 @@ export class Comparison {
   lacksUnended = false;
   /** Whether it has a series that the output lacks, which may be another version of one that it lacks itself. */
   hasOthers = false;
-  /** Samples of series that show two processes, if they turn out to be start times. */
+  /** Samples that may be a `process_start_time_seconds` of two different processes. The caller checks their names. */
   readonly rivalStarts: SamplePlace[] = [];
   readonly #move: Move;
   readonly #trace = new Trace();

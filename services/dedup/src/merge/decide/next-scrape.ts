@@ -304,7 +304,8 @@ function startsOnStandby(facts: Facts): Offer | 'wait' | undefined {
     if (signs.report === 'supplied' || signs.visitors.includes(replica) || (signs.isAway && isUnknown))
       return -Infinity;
     const second = theirs.find(({ timeMs, kind }) => timeMs > scrape.timeMs && kind !== 'end');
-    // A replica that is cut off may have recovered before the standby did.
+    // If the elected replica cannot reach Tandem, its backlog may have earlier scrapes of the target than the standby.
+    // The store would refuse those after a fill, so dedup does not resume the series yet.
     if (signs.report === 'failing' && signs.scrapedUntilMs() < scrape.timeMs - QUEUES_APART_MS) return Infinity;
     if (signs.report === 'failing') return (second?.arrivedMs ?? Infinity) + BATCHES_MS;
     return signs.adding.includes(replica) ? (second?.arrivedMs ?? Infinity) + DISCOVERY_MS : Infinity;

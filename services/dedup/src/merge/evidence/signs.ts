@@ -24,7 +24,10 @@ export interface Signs {
   readonly isAway: boolean;
   /** Whether the output shows the cohort's interval, and not only a standby's scrapes. */
   readonly showsInterval: boolean;
-  /** Whether it is an `up` or a `scrape_*` with so few samples that they may be one round of scrapes that share it. */
+  /**
+   * Whether the series is an `up` or a `scrape_*` of which dedup has emitted fewer than four samples. Several scrape jobs
+   * with the same labels may have written one each, so their distances need not be the scrape interval.
+   */
   readonly isFirstRound: boolean;
   /** Whether the elected replica has just begun another target of the same job. */
   readonly hasSuccessor: boolean;

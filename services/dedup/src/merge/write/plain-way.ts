@@ -28,7 +28,8 @@ export function mayFall(moment: Moment, piece: Piece, at: number): boolean {
   const { replica } = piece.sent;
   const source = view.sourceOf(row) ?? replica;
   if (source === replica || !view.isRunning(row) || !(piece.value(at) < view.table.value(row))) return false;
-  // A plain stream answers only for its fills. At an election, it does what a tracker does.
+  // While dedup forwards only the elected replica, it drops a lower value only if it has just filled in a standby's.
+  // After an election it forwards that value, as an HA tracker would.
   if (view.situation.isPlain && !followsFill(moment, row)) return false;
   // A timestamp that is far ahead does not tell when its value was read.
   if (piece.timeMs(at) !== piece.timestampMs(at)) return true;
