@@ -232,7 +232,14 @@ if (
   if (ofPairs.length > 0) await show(await benchEvents({ ...load, ...programs, events: ofPairs, shards, report }));
   const own = { ...load, ...programs, warmUpSeconds: warmUpSeconds ?? OWN_EVENTS.warmUpSeconds, rules: values.rules };
   for (const count of numbers(values.series ?? OWN_EVENTS.series)) {
-    const result = await benchOwnEvents({ ...own, series: count, events, shards, report });
+    const result = await benchOwnEvents({
+      ...own,
+      encoding: encodings[0] ?? 'snappy',
+      series: count,
+      events,
+      shards,
+      report,
+    });
     if (result !== undefined) await show(result);
   }
 } else if (name === 'all') {

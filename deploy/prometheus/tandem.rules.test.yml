@@ -669,6 +669,21 @@ tests:
               summary: 'Alerts from rules have not reached a (refused).'
               runbook: docs/runbook.md#tandemrulealertsdropped
 
+  - name: TandemRuleAlertsMissed
+    interval: 1m
+    input_series:
+      - series: tandem_rollup_alerts_over_in_catch_up_total{job="t"}
+        values: 0x15 3x15
+    alert_rule_test:
+      - { alertname: TandemRuleAlertsMissed, eval_time: 14m, exp_alerts: [] }
+      - alertname: TandemRuleAlertsMissed
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: t }
+            exp_annotations:
+              summary: 'Alerts fired and ended while the rules were behind, and paged nobody.'
+              runbook: docs/runbook.md#tandemrulealertsmissed
+
   - name: TandemRuleAlertsGoNowhere
     interval: 1m
     input_series:

@@ -6,6 +6,7 @@ import { ROOT } from '@tandem/testing';
 import { OWN_RULES, readGroups } from '../../alerting/rule-files.ts';
 import { withBroker } from '../../ingest/tandem-subject.ts';
 import { OTHER_BUILD } from '../../paced/report.ts';
+import type { Encoding } from '../../path/relays.ts';
 import { type EventsOptions, SERIES_PER_SHARD } from '../benchmark.ts';
 import { eventsOfServices } from './events.ts';
 import type { OwnEventRow, OwnEventsResult } from './report.ts';
@@ -15,6 +16,7 @@ type Common = 'subjects' | 'shards' | 'against' | 'warmUpSeconds' | 'seconds' | 
 
 interface OwnEventsOptions extends Pick<EventsOptions, Common> {
   readonly events: readonly string[];
+  readonly encoding: Encoding;
   readonly series: number;
   /** A rule file or a folder of them. */
   readonly rules: string | undefined;

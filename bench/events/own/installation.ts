@@ -17,6 +17,7 @@ import {
 } from '@tandem/testing';
 
 import { writtenGroups } from '../../alerting/rule-files.ts';
+import type { Encoding } from '../../path/relays.ts';
 import { pagesGroup } from './pages.ts';
 
 const NODES = 2;
@@ -28,6 +29,7 @@ export interface InstallationOptions {
   readonly broker: KafkaProcess | undefined;
   /** Another build's command. */
   readonly script: string | undefined;
+  readonly encoding: Encoding;
   readonly groups: readonly RuleGroup[];
   readonly storeUrl: string;
   readonly alertmanagerPort: number;
@@ -50,11 +52,13 @@ export class Installation {
   }
 
   async start(): Promise<void> {
-    const { broker, storeUrl, alertmanagerPort } = this.#options;
+    const { broker, encoding, storeUrl, alertmanagerPort } = this.#options;
     const files = [await this.editRule()];
     const alertmanagers = [{ static_configs: [{ targets: [`127.0.0.1:${alertmanagerPort}`] }] }];
+    const shared = broker && (await this.#sharedState(broker));
     this.#config = JSON.stringify({
-      ...(broker && (await this.#sharedState(broker))),
+      stream: { ...shared?.stream, ...(encoding === 'compact' && { encoding }) },
+      lease: shared?.lease,
       storage: { path: 'data' },
       rollup: { rule_files: files, per_cluster: { files }, alerting: { enabled: true, alertmanagers } },
       forward: { targets: [{ name: 'store', url: storeUrl }] },
@@ -110,7 +114,7 @@ export class Installation {
     return runAllSteps(this.#ends);
   }
 
-  async #sharedState({ brokers }: KafkaProcess): Promise<object> {
+  async #sharedState({ brokers }: KafkaProcess): Promise<Record<'stream' | 'lease', object>> {
     const redis = await acquireRedis();
     this.#ends.unshift(() => redis.close());
     const prefix = uniquePrefix('events');

@@ -14,7 +14,7 @@ import { Pages } from './pages.ts';
 import { type Ages, type OwnEventRow, ownEventsTable } from './report.ts';
 import { RuleSeries } from './rule-series.ts';
 
-export interface OwnRunOptions extends Pick<InstallationOptions, 'broker' | 'script' | 'groups'> {
+export interface OwnRunOptions extends Pick<InstallationOptions, 'broker' | 'script' | 'encoding' | 'groups'> {
   readonly program: string;
   readonly events: readonly OwnEventId[];
   /** Of each replica of the large cluster. */

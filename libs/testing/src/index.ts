@@ -17,7 +17,6 @@ export { delay, WAIT_TIMEOUT_MS, settlesWithin, until, type UntilOptions, untilP
 export { Excuses } from './excuses.ts';
 export { floorText, type FloorViolation, judgeFloor } from './floor/judge-floor.ts';
 export { type Delivered, intervalOf, type PairRun, type SeriesRun } from './floor/run.ts';
-export { knownFailuresOf, withoutKnownFailures } from './known-failures.ts';
 export { describeMachine, type Machine, machineText } from './machine.ts';
 export { ROOT } from './runner/command.ts';
 export { type DocumentedRoute, documentedRoutes } from './tandem/documented-routes.ts';
@@ -26,7 +25,7 @@ export { Random, testRuns, testSeed } from './random.ts';
 export { acquireKafka, kafka, type Kafka, kafkaProcess, uniquePrefix } from './kafka/acquire.ts';
 export { KafkaCluster, withKafkaAdmin } from './kafka/cluster.ts';
 export { startKafkaContainer } from './kafka/container.ts';
-export { KAFKA_VERSIONS, kafkaDependency, mavenArtifacts } from './kafka/artifacts.ts';
+export { KAFKA_VERSIONS, kafkaDependencies, mavenArtifacts } from './kafka/artifacts.ts';
 export { KafkaProcess, runKafkaClass, startKafka } from './kafka/process.ts';
 export { type RefusableApi, RETRIABLE_ERRORS } from './kafka/error-fields.ts';
 export { type KafkaApi, KafkaProxy, REFUSABLE_APIS } from './kafka/proxy.ts';

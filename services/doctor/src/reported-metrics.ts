@@ -68,6 +68,7 @@ export const REPORTED = [
   'tandem_rollup_lag_seconds',
   'tandem_rollup_notifications_failing',
   'tandem_rollup_notifications_dropped_total',
+  'tandem_rollup_alerts_over_in_catch_up_total',
   'tandem_rollup_notifications_without_destination',
   'tandem_rollup_ahead_seconds',
   'tandem_rollup_alerting_group_behind_seconds',

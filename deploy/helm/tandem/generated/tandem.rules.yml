@@ -369,6 +369,13 @@ groups:
           summary: 'Alerts from rules have not reached {{ $labels.alertmanager }} ({{ $labels.reason }}).'
           runbook: docs/runbook.md#tandemrulealertsdropped
 
+      - alert: TandemRuleAlertsMissed
+        expr: sum by (cluster, namespace, job) (increase(tandem_rollup_alerts_over_in_catch_up_total[30m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Alerts fired and ended while the rules were behind, and paged nobody.'
+          runbook: docs/runbook.md#tandemrulealertsmissed
+
       - alert: TandemRuleAlertsGoNowhere
         expr: max by (cluster, namespace, job) (tandem_rollup_notifications_without_destination) > 0
         for: 5m

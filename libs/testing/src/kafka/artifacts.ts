@@ -23,12 +23,13 @@ export interface KafkaArtifacts {
 
 /** @throws {Error} if Java or Maven is missing, or the download fails */
 export async function kafkaArtifacts(version: KafkaVersion): Promise<KafkaArtifacts> {
-  return { version, ...(await mavenArtifacts(`kafka-${version}`, kafkaDependency('kafka_2.13', version))) };
+  return { version, ...(await mavenArtifacts(`kafka-${version}`, kafkaDependencies(['kafka_2.13'], version))) };
 }
 
 /** It swaps in `slf4j-simple`, which logs to stderr without a configuration file. */
-export function kafkaDependency(artifact: string, version: KafkaVersion): string {
-  return `
+export function kafkaDependencies(artifacts: readonly string[], version: KafkaVersion): string {
+  const own = artifacts.map(
+    (artifact) => `
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>${artifact}</artifactId>
@@ -36,7 +37,9 @@ export function kafkaDependency(artifact: string, version: KafkaVersion): string
       <exclusions>
         <exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-reload4j</artifactId></exclusion>
       </exclusions>
-    </dependency>
+    </dependency>`,
+  );
+  return `${own.join('')}
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>

@@ -1,9 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { knownFailuresOf } from '@tandem/testing';
 
 import { FIRST_SEEDS, JUMP_SEEDS, UNIT_SEEDS } from './seeds.ts';
 import { failuresOf, simulate } from './simulation.ts';
-import { traceOf, violationText } from './trace.ts';
+import { traceOf } from './trace.ts';
 import { makeWorld } from './world/make-world.ts';
 import { STORIES } from './world/stories.ts';
 import { TWISTS } from './world/twists.ts';
@@ -16,13 +15,6 @@ describe('a simulated world', () => {
       expect(failuresOf(simulation).length === 0 ? '' : traceOf(simulation)).toBe('');
     },
   );
-
-  for (const { seed, what, violations: known } of knownFailuresOf('simulation')) {
-    test(`a known failure with seed ${seed}: ${what}`, async () => {
-      const { violations } = await simulate(seed);
-      expect(violations.map(violationText)).toEqual(known);
-    });
-  }
 
   test('has each story and twist, a healthy pair and a spread cluster under one of these seeds', () => {
     const worlds = FIRST_SEEDS.map((seed) => makeWorld(seed));

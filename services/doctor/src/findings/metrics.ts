@@ -368,6 +368,15 @@ const ROWS: readonly Row[] = [
     link: '#/rules',
   },
   {
+    metrics: ['tandem_rollup_alerts_over_in_catch_up_total'],
+    when: grew,
+    health: 'warning',
+    problem: () => 'Alerts fired and ended while the rules were behind, and paged nobody.',
+    remedy:
+      'The series ALERTS in your store shows which. If Tandem was not down at that time, check that it has enough CPU.',
+    link: '#/rules',
+  },
+  {
     metrics: ['tandem_rollup_alerting_group_behind_seconds'],
     when: ({ value }) => value > MAX_BEHIND_SECONDS,
     health: 'failing',

@@ -215,6 +215,7 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['totals that begin anew', running({ tandem_forward_aggregate_restarts_total: lately({ target: 'vm' }) }), 'warning: The totals of vm have begun anew, so they lack the growth of about a scrape.'],
   ['expired offsets', running({ tandem_log_expired_positions_total: lately({ group: 'g' }) }), 'warning: Kafka had deleted the offsets of g, so Tandem has resumed from its copy of them.'],
   ['rules that fail', running({ tandem_rollup_rule_evaluation_failures_total: ['a', 'b', 'c', 'd', 'e'].flatMap((group) => lately({ rule_group: group })) }), 'warning: Rules have failed in a, b, c and 2 more.'],
+  ['alerts that were over in a catch-up', running({ tandem_rollup_alerts_over_in_catch_up_total: lately({}) }), 'warning: Alerts fired and ended while the rules were behind, and paged nobody.'],
   ['missed evaluations', running({ tandem_rollup_rule_group_iterations_missed_total: lately({ rule_group: 'g' }) }), 'warning: Evaluations of g were missed.'],
   ['alerts without a destination', running({ tandem_rollup_notifications_without_destination: [{ value: 1 }] }), 'failing: Alerting rules are enabled, but their alerts have nowhere to go.'],
   ['an Alertmanager that is down', running({ tandem_rollup_notifications_failing: [{ labels: { alertmanager: 'a' }, value: 1 }, { labels: { alertmanager: 'b' }, value: 0 }] }), 'failing: Alerts from rules cannot be sent to a.'],

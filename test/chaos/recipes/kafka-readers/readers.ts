@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import {
   acquireBinary,
   freePort,
-  kafkaDependency,
+  kafkaDependencies,
   launch,
   type LaunchedProcess,
   type LaunchOptions,
@@ -81,8 +81,7 @@ async function python(): Promise<string> {
 }
 
 function connectJars(): ReturnType<typeof mavenArtifacts> {
-  const artifacts = ['connect-runtime', 'connect-file'].map((name) => kafkaDependency(name, '4.1.0'));
-  return mavenArtifacts('kafka-connect-4.1.0', artifacts.join(''));
+  return mavenArtifacts('kafka-connect-4.1.0', kafkaDependencies(['connect-runtime', 'connect-file'], '4.1.0'));
 }
 
 /** Starts a program that prints a line for each sample. `parse` returns nothing for other lines. */

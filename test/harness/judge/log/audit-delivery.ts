@@ -36,16 +36,26 @@ export function auditDelivery(
   return { repeats };
 }
 
-/** Returns the largest number of earlier requests that a single request repeated samples of. */
+/**
+ * Returns the largest number of earlier requests that it takes to account for what a single request repeats. While
+ * commits fail, a request can be sent again in parts, and then whole. That still repeats one request.
+ */
 export function mostRequestsRepeated(deliveries: readonly Delivery[]): number {
-  const lastRequest = new Map<string, number>();
+  const requestsWith = new Map<string, ReadonlySet<string>[]>();
   let most = 0;
-  for (const [request, { samples }] of deliveries.entries()) {
-    const texts = samples.map(textOf);
-    most = Math.max(most, new Set(texts.flatMap((text) => lastRequest.get(text) ?? [])).size);
-    for (const text of texts) lastRequest.set(text, request);
+  for (const { samples } of deliveries) {
+    const request = new Set(samples.map(textOf));
+    const earlier = new Set([...request].flatMap((text) => requestsWith.get(text) ?? []));
+    most = Math.max(most, countNeeded(request, [...earlier]));
+    for (const text of request) requestsWith.set(text, [...(requestsWith.get(text) ?? []), request]);
   }
   return most;
+}
+
+/** Takes the earlier request that shares most with this one, until no sample is left that any of them had. */
+function countNeeded(request: ReadonlySet<string>, earlier: readonly ReadonlySet<string>[]): number {
+  const [shared] = earlier.map((other) => request.intersection(other)).toSorted((a, b) => b.size - a.size);
+  return shared === undefined || shared.size === 0 ? 0 : 1 + countNeeded(request.difference(shared), earlier);
 }
 
 /** Maps each sample to the one before it in its series and partition. */

@@ -4,7 +4,7 @@ import type { DedupedHeaders, Election, SamplesHeaders } from '@tandem/records';
 import type { TracedSample } from '../../data/traced-samples.ts';
 import { Findings } from '../../judge/findings.ts';
 import { auditDeduped } from '../../judge/log/audit-deduped.ts';
-import { auditDelivery } from '../../judge/log/audit-delivery.ts';
+import { auditDelivery, mostRequestsRepeated } from '../../judge/log/audit-delivery.ts';
 import { auditSamples } from '../../judge/log/audit-samples.ts';
 import type { BodyRecord, LogContents } from '../../judge/log/contents.ts';
 import { SentLedger } from '../../load/ledger.ts';
@@ -223,6 +223,19 @@ describe('the audit of deliveries', () => {
 
   test('allows whole requests to be resent', () => {
     expect(auditDeliveries([0, 1, 1, 0, 1, 2])).toEqual({ kinds: [], repeats: 3 });
+  });
+
+  test.each<[string, string, number]>([
+    ['nothing again', '1 2 34', 0],
+    ['a request again, with new samples', '1 23 234', 1],
+    ['a request again in ever smaller parts, and then whole', '1234 12 1 12345', 1],
+    ['two requests again', '12 34 1234', 2],
+    ['three requests again', '1 2 3 1234', 3],
+  ])('counts the requests that are repeated at once: %s', (_, requests, repeated) => {
+    const deliveries = requests
+      .split(' ')
+      .map((seconds) => ({ samples: Array.from(seconds, (second) => sample('', 1000 * Number(second))) }));
+    expect(mostRequestsRepeated(deliveries)).toBe(repeated);
   });
 
   test('finds skipped and undelivered records', () => {

@@ -80,7 +80,8 @@ export function isUnusualPause(pauseMs: number, { elected, nowMs }: Situation, r
  */
 function owesScrape(view: OutputView, { inventory }: RecentRecords, heardAtMs: number, cadence: Cadence): boolean {
   const { table, targets, situation } = view;
-  const isBusy = cadence.electedMs <= LATE_MS;
+  // Once its own records have expired, the cadence is a standby's, and may be that within a single burst.
+  const isBusy = cadence.electedMs <= LATE_MS && situation.nowMs - heardAtMs < RECENT_MS;
   const wasThere = (key: number, atMs: number): boolean =>
     situation.replicas.some(({ replica }) => {
       const stock = inventory.get(replica, key, situation.nowMs);

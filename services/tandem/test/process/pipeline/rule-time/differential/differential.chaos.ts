@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { Excuses, knownFailuresOf, promtool3, testRuns, testSeed, withoutKnownFailures } from '@tandem/testing';
+import { Excuses, promtool3, testRuns, testSeed } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { DAMAGES } from './damages.ts';
@@ -63,7 +63,7 @@ async function runOf(seed: number): Promise<DifferentialRun> {
   return run;
 }
 
-async function expectViolations(seed: number, known: readonly string[]): Promise<void> {
+async function expectNoViolation(seed: number): Promise<void> {
   const run = await runOf(seed);
   const { violations, excused } = judge(run);
   excuses.addEach(excused);
@@ -76,20 +76,16 @@ async function expectViolations(seed: number, known: readonly string[]): Promise
     ...run.edits.map(({ at, what, by }) => `a ${by} at ${at} s ${what}`),
   ].join('; ');
   // The story is on both sides, so that a failure shows it.
-  expect([story, ...violations]).toEqual([story, ...known]);
+  expect([story, ...violations]).toEqual([story]);
 }
 
 describeWithPromtool('beside Prometheus', () => {
   afterAll(() => excuses.print('the differential test'));
 
-  test.each(withoutKnownFailures('differential', SEEDS))(
+  test.each([...new Set(SEEDS)])(
     'rules record and page as in Prometheus, whatever happens to clusters and rule files (seed %d)',
-    (seed) => expectViolations(seed, []),
+    expectNoViolation,
   );
-
-  for (const { seed, what, violations } of knownFailuresOf('differential')) {
-    test(`a known failure with seed ${seed}: ${what}`, () => expectViolations(seed, violations));
-  }
 
   test.each(DAMAGES)('the judge finds $what', async ({ seed, apply, violation }) => {
     const run = await runOf(seed);
