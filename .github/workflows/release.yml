@@ -1,4 +1,4 @@
-# A tag such as v0.6.0 becomes a draft release with the tarball, the image and the chart.
+# A tag such as v0.7.0 becomes a draft release with the tarball, the image and the chart.
 name: Release
 
 on:

@@ -18,7 +18,7 @@ import {
 } from './types.ts';
 
 /** The first build that wrote a header. `next` is the coming release. */
-type Release = '3a42f4e' | 'b42d96ef' | '5a7df2f6' | '7b0213ac' | '0.5.0' | '0.6.0' | 'next';
+type Release = '3a42f4e' | 'b42d96ef' | '5a7df2f6' | '7b0213ac' | '0.5.0' | '0.6.0' | '0.7.0' | 'next';
 
 /** `commands` includes the console. A build is named if no later one reads the header. */
 type Party = 'all' | 'ingest' | 'dedup' | 'audit' | 'forward' | 'rollup' | 'alerts' | 'commands' | Release;
@@ -97,7 +97,7 @@ export const HEADER_GROUPS = {
     agentNews: header('agent-news', keyIn(AGENT_NEWS), '0.5.0', ['dedup', 'rollup']).means(
       '`up` if the request has one, `leaving` if it has only markers. `ended` and `retired` end the clock. Dedup ignores `shared` and `removed`, which only earlier releases write.',
     ),
-    agentIsListed: header('agent-listed', FLAG, 'next', ['dedup']).means(
+    agentIsListed: header('agent-listed', FLAG, '0.7.0', ['dedup']).means(
       'The request has no `up`. Its news is `up` only because `dedup.names.clusters` has the name.',
     ),
   }),
@@ -114,7 +114,7 @@ export const HEADER_GROUPS = {
     replicaLabel: header('replica-label', TEXT, '3a42f4e', ['dedup', 'audit']).means(
       'The label to remove, if the tenant has its own.',
     ),
-    isLabel: header('label', FLAG, 'next', ['dedup']).means(
+    isLabel: header('label', FLAG, '0.7.0', ['dedup']).means(
       '`dedup.names` makes its cluster only a label. It is elected and merged as usual, but no sender of it is missed. Its heartbeats have this too.',
     ),
     trueEnds: header('true-ends', FLAG, '0.6.0', ['dedup']).means(
@@ -190,7 +190,7 @@ export const HEADER_GROUPS = {
     behindMs: header('behind-ts', TIME, '7b0213ac', ['forward', 'rollup', 'commands']).means(
       'How far the in-order samples of a key with a backlog are complete. It is in `clusters` too.',
     ),
-    backlogEnds: header('backlog-ends', FLAG, 'next', ['rollup']).means(
+    backlogEnds: header('backlog-ends', FLAG, '0.7.0', ['rollup']).means(
       'Its key is behind, but has reached the present. It is live again unless another record follows within 6 s.',
     ),
     outOfOrder: header('out-of-order', FLAG, '3a42f4e', ['dedup', 'audit']).means(
@@ -213,13 +213,13 @@ export const HEADER_GROUPS = {
     unorderedReplicas: header('unordered', TEXT, '5a7df2f6', ['0.6.0']).means(
       'Whether each replica’s requests overtake each other, if those of any do.',
     ),
-    catchUps: header('catch-up', TEXT, 'next', ['dedup']).means(
+    catchUps: header('catch-up', TEXT, '0.7.0', ['dedup']).means(
       'For each replica, six times in ms, a flag and a further time that tell whether it is catching up after a pause, with commas between replicas.',
     ),
-    electedAtMs: header('elected-at-ts', BOUND, 'next', ['dedup']).means(
+    electedAtMs: header('elected-at-ts', BOUND, '0.7.0', ['dedup']).means(
       'The log time from which the stream has followed its elected replica.',
     ),
-    plainUntilMs: header('plain-until-ts', BOUND, 'next', ['dedup']).means(
+    plainUntilMs: header('plain-until-ts', BOUND, '0.7.0', ['dedup']).means(
       'The log time until which nothing is filled and nothing waits, because a clock was not steady.',
     ),
     electedFromMs: header('elected-from-ts', BOUND, '0.5.0', ['dedup']).means(
@@ -237,7 +237,7 @@ export const HEADER_GROUPS = {
     ownPausesMs: header('own-pauses-ms', TEXT, '0.5.0', ['dedup']).means(
       'The recent pauses of its own senders or of a single agent, with commas between them.',
     ),
-    upAtMs: header('up-ts', TIME, 'next', ['dedup', 'rollup', 'commands']).means(
+    upAtMs: header('up-ts', TIME, '0.7.0', ['dedup', 'rollup', 'commands']).means(
       'The log time of the last `up` of a pair or single agent, if it has sent any.',
     ),
     witness: header('witness', NUMBER, '0.5.0', ['dedup']).means(
@@ -281,12 +281,12 @@ export const HEADER_GROUPS = {
   }),
   windowIndex: group('Parts in `window-index`', ['rollup'], {
     partBytes: header('part-bytes', COUNT, '0.5.0', ['rollup']).means('The size of the part’s values in `windows`.'),
-    save: header('save', TEXT, 'next', ['rollup']).means(
+    save: header('save', TEXT, '0.7.0', ['rollup']).means(
       'The selectors and the offsets of `deduped` whose samples a part of the stage `saved` has, in JSON.',
     ),
   }),
   ruleSets: group('Sets in `rule-sets`', ['rollup'], {
-    storedNames: header('stored-names', TEXT, 'next', ['rollup']).means(
+    storedNames: header('stored-names', TEXT, '0.7.0', ['rollup']).means(
       'The names that its renamed groups keep in the log, in JSON.',
     ),
   }),

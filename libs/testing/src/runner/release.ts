@@ -45,8 +45,8 @@ const UPGRADES_STEP: ReleaseCheck = {
 
 /**
  * The real pairs and the installation never run together, because their scrapes time out on a busy machine. Each has
- * one step beside it that mostly waits, or that takes only the CPU that is left. The live queries measure delays, so
- * they run alone.
+ * steps beside it that mostly wait, or that take only the CPU that is left. The live queries measure delays, so they
+ * run alone.
  */
 function longStages(seed: number): ReleaseCheck[][] {
   return [
@@ -57,20 +57,25 @@ function longStages(seed: number): ReleaseCheck[][] {
     [
       { title: 'One ordinary installation', command: 'npm run long -- installation' },
       { title: 'Slow and failing webhooks', command: 'npm run long -- alerts' },
+      seededStep('Properties', seed, seededFiles('*.test.ts'), 'nice -n 19 '),
     ],
     [{ title: 'Live queries', command: 'npm run long -- live' }],
   ];
 }
 
-function seededSteps(seed: number): ReleaseCheck[] {
-  const test = `TANDEM_SEED=${seed} TANDEM_RUNS=4 npm test -- --built`;
+function seededStep(title: string, seed: number, files: string, priority = ''): ReleaseCheck {
+  return { title, command: `TANDEM_SEED=${seed} TANDEM_RUNS=4 ${priority}npm test -- --built ${files}` };
+}
+
+function seededFiles(pattern: string): string {
+  return `$(git grep -lE '${SEEDED}' -- '${pattern}')`;
+}
+
+function randomInputSteps(seed: number): ReleaseCheck[] {
+  const rules = 'slo.release.ts rule-order.chaos.ts differential.chaos.ts otlp/prometheus.release.ts';
   return [
-    { title: 'Properties', command: `${test} $(git grep -lE '${SEEDED}' -- '*.test.ts')` },
-    { title: 'Random input beside the peers', command: `${test} $(git grep -lE '${SEEDED}' -- '*.itest.ts')` },
-    {
-      title: 'Random rules and OTLP',
-      command: `${test} slo.release.ts rule-order.chaos.ts differential.chaos.ts otlp/prometheus.release.ts`,
-    },
+    seededStep('Random input beside the peers', seed, seededFiles('*.itest.ts')),
+    seededStep('Random rules and OTLP', seed, rules),
   ];
 }
 
@@ -95,11 +100,7 @@ const seed = process.env['TANDEM_SEED'] === undefined ? 2 * randomInt(1, 50_000_
  * The check runs one stage after another, and the steps of a stage at the same time. It begins with real Prometheus
  * servers, because those steps fail most often, and you have to start the check again after a fix.
  */
-const stages = [
-  [BUILD_STEP],
-  ...longStages(seed),
-  ...[chaosStep(seed), UPGRADES_STEP, ...seededSteps(seed)].map((step) => [step]),
-];
+const stages = [[BUILD_STEP], ...longStages(seed), [chaosStep(seed)], [UPGRADES_STEP], randomInputSteps(seed)];
 const results: StepResult[] = [];
 for (const steps of stages) results.push(...(await Promise.all(steps.map(runStep))));
 const passed = results.filter(({ ok }) => ok).length;
