@@ -17,7 +17,7 @@ const COUNTED_SECONDS = 50;
 const describeWithKafka = await requires(kafka);
 
 describeWithKafka('four idle services with a rule group of 5 s', () => {
-  test('make fewer than 20 requests a second, on fewer than 40 connections', async () => {
+  test('make fewer than 24 requests a second, on fewer than 40 connections', async () => {
     const [broker, store] = await Promise.all([acquireKafka(), new Recorder().start()]);
     const [proxy, backend] = await Promise.all([KafkaProxy.start(broker), kafkaBackend(broker, STREAM)]);
     const ends: (() => unknown)[] = [
@@ -40,7 +40,7 @@ describeWithKafka('four idle services with a rule group of 5 s', () => {
       proxy.onRequest = () => (requests += 1);
       await delay(COUNTED_SECONDS * 1000);
       process.stderr.write(`${requests / COUNTED_SECONDS} requests a second on ${proxy.connections} connections\n`);
-      expect(requests / COUNTED_SECONDS).toBeLessThan(20);
+      expect(requests / COUNTED_SECONDS).toBeLessThan(24);
       expect(proxy.connections).toBeLessThan(40);
     } finally {
       await runAllSteps(ends);

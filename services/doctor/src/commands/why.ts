@@ -57,6 +57,8 @@ export function whyText(answer: AlertWhy): string {
     value ?? NOTHING,
     formatSpan(recordedAtMs - timeMs),
   ]);
+  const omitted =
+    alert !== null && alert.count > evaluations.length ? ['These are the first and the last of each state.'] : [];
   const series = runs.flatMap((run) => run.series.map(({ last, min, max, name: text }) => [last, min, max, text]));
   const episodes = others.map((each) => [
     ...[each.activeAtMs, each.firedAtMs, each.endedAtMs].map(timeOf),
@@ -65,7 +67,7 @@ export function whyText(answer: AlertWhy): string {
   return [
     `${printable(`${name}${alert === null ? '' : labelsOf(alert)} of the tenant ${tenant}`)}: ${cause === 'told' ? 'notified' : cause}\n${printable(verdict)}`,
     ...section('Rule', rules.map(ruleText)),
-    ...section('Evaluations', table(['TIME', 'STATE', 'VALUE', 'RECORDED AFTER'], evaluations)),
+    ...section('Evaluations', [...table(['TIME', 'STATE', 'VALUE', 'RECORDED AFTER'], evaluations), ...omitted]),
     ...section(
       `Values from ${timeOf(runs[0]?.fromMs ?? null)} to ${timeOf(runs[0]?.toMs ?? null)}`,
       table(['LAST', 'MIN', 'MAX', 'SERIES'], series),

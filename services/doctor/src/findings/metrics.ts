@@ -76,7 +76,8 @@ const ROWS: readonly Row[] = [
     health: 'warning',
     problem: (list) =>
       `A client uses the wrong scheme (${list('reason')}). If it is a sender, its samples do not arrive.`,
-    remedy: 'Begin its URL with https:// if web.config_file sets up TLS, and with http:// otherwise.',
+    remedy:
+      'Begin its URL with https:// if web.config_file sets up TLS, and with http:// otherwise. This warning ends five minutes after its last attempt.',
   },
   {
     metrics: ['tandem_http_certificate_refused_by'],
@@ -85,7 +86,7 @@ const ROWS: readonly Row[] = [
     problem: (list) =>
       `A client refuses Tandem’s certificate (${list('address')}). If it is a sender, its samples and alerts do not arrive.`,
     remedy:
-      'Give it the authority in ca_file, and check that the certificate is in date and has the host name of its URL.',
+      'Give it the authority in ca_file, and check that the certificate is in date and has the host name of its URL. This warning ends five minutes after its last attempt.',
   },
   {
     metrics: ['tandem_http_client_errors_total'],

@@ -127,6 +127,13 @@ describe('an alert that fired', () => {
     expect(answer.others.map(({ activeAtMs }) => activeAtMs)).toEqual([at(100), at(70), at(10)]);
   });
 
+  it('says that it shows only some of the evaluations, if it does', async () => {
+    const answer = await why('Busy', 43);
+    const withMore = { ...answer, alert: answer.alert && { ...answer.alert, count: 100 } };
+    expect(whyText(answer)).not.toContain('the first and the last');
+    expect(whyText(withMore)).toContain('These are the first and the last of each state.');
+  });
+
   it('has its first notification beside the decision that stands', async () => {
     expect((await why('Busy', 49)).delivery?.steps).toEqual([
       expect.stringContaining(`at ${time(44)}, a: sent`),

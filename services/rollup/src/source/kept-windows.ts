@@ -1,13 +1,9 @@
 // A source commits, with its offset, which lanes it keeps older samples of, so that its next owner reads those too.
-import { isDeepStrictEqual } from 'node:util';
-
 import { type Lane, leadingLaneOf, type Position } from '@tandem/rules/lanes';
 import { z } from 'zod';
 
 /** A commit's progress must stay short. With more lanes, the samples of all are read. */
 const MAX_LENGTH = 2000;
-/** The next owner of an idle source may read samples that are up to this much older than it needs. */
-const SLACK_MS = 60_000;
 
 const KEPT = z.object({ fromMs: z.number(), lanes: z.array(z.string()).optional() });
 
@@ -20,12 +16,6 @@ export function keptOf(times: Iterable<readonly [Lane, number]>): Kept | undefin
   const fromMs = all.reduce((leastMs, [, timeMs]) => Math.min(leastMs, timeMs), Infinity);
   const lanes = [...new Set(all.map(([lane]) => leadingLaneOf(lane)))];
   return Buffer.byteLength(JSON.stringify(lanes)) > MAX_LENGTH ? { fromMs } : { fromMs, lanes };
-}
-
-/** Checks whether what has been committed serves as well as a later note, because it reaches just a little further back. */
-export function stillServes(committed: Kept | undefined, later: Kept | undefined): boolean {
-  if (committed === undefined || later === undefined || !isDeepStrictEqual(committed.lanes, later.lanes)) return false;
-  return committed.fromMs <= later.fromMs && later.fromMs < committed.fromMs + SLACK_MS;
 }
 
 /** @param more what else the source keeps there */

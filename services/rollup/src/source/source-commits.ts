@@ -1,6 +1,6 @@
 import type { Claim, OutgoingRecord } from '@tandem/log';
 
-import { type Kept, progressOf, stillServes } from './kept-windows.ts';
+import { type Kept, progressOf } from './kept-windows.ts';
 import type { Losses } from './losses.ts';
 import { PartialsOutbox } from './partials-outbox.ts';
 
@@ -29,11 +29,9 @@ export class SourceCommits {
 
   /** Commits the last partials that the record at an offset has made due, and that record with them. */
   through(offset: number, kept: Kept | undefined): Promise<void> {
-    const next = Math.max(offset + 1, this.position);
-    // On Kafka, a commit that changes neither the offset nor its progress takes two requests less.
-    if (next !== this.#committed || !stillServes(this.kept, kept)) this.kept = kept;
-    this.#committed = next;
-    return this.#commit(next, this.outbox.take());
+    this.#committed = Math.max(offset + 1, this.position);
+    this.kept = kept;
+    return this.#commit(this.#committed, this.outbox.take());
   }
 
   /** Commits the position, if records that made nothing due have moved it. */

@@ -98,7 +98,7 @@ export function Steps(why: AlertWhy): JSX.Element {
     linkTo(['rules', 'why'], { alert: name, id, tenant, at: iso(activeAtMs) });
   return (
     <>
-      <Card title={name} aside={<Badge health={health}>{cause}</Badge>}>
+      <Card title={name} aside={<Badge health={health}>{cause === 'told' ? 'notified' : cause}</Badge>}>
         {alert && <Labels labels={alert.labels} />}
         {alert && alert.summary !== '' && <bdi>{alert.summary}</bdi>}
         <p class={`notice ${health}`} role="status">
