@@ -131,7 +131,9 @@ export class Site {
 
   /** Returns the output of a command, and throws if it fails. */
   async run(command: string, script?: string): Promise<string> {
-    const { exit, output } = await runTandem(command.split(' '), { script, cwd: this.dir, env: this.#clock.env });
+    // Node.js warns of a negative timeout in the oldest builds, with a process ID that makes each output differ.
+    const env = { ...this.#clock.env, ...(script !== undefined && { NODE_NO_WARNINGS: '1' }) };
+    const { exit, output } = await runTandem(command.split(' '), { script, cwd: this.dir, env });
     if (exit.code !== 0) throw new Error(`cannot run tandem ${command}: ${output}`);
     return output;
   }

@@ -18,16 +18,19 @@ const CORES = availableParallelism();
 const WAITING_WORKERS = Math.min(3 * CORES, 12);
 const START_WHEN_IDLE = [`--reporters=${join(ROOT, 'tools/test/start-when-idle.js')}`, '--reporters=default'];
 
-/** If this file shares the CPU with other files' servers, its Tandem falls a minute behind the senders. */
-const NEEDS_A_CORE = 'test/chaos/installation/installation.chaos.ts';
+/**
+ * If these files share the CPU with other files' servers, their senders and Tandems stall for longer than their timeouts.
+ * Holes then stay unfilled, rules go on without late samples, and short alerts end in a catch-up.
+ */
+const NEED_THE_CPU = ['test/chaos/installation/installation.chaos.ts', 'test/e2e/upgrade/mixed/mixed.release.ts'];
 /** These files have clocks of their own, so they can take whatever CPU is left. */
-const ONLY_COMPUTES = /\/(?:worlds|differential)\.chaos\.ts$/u;
+const ONLY_COMPUTES = /\/(?:worlds\.chaos|differential\.chaos|error-rates\.release)\.ts$/u;
 
-/** Runs test files of any lanes. The installation goes first, with only work of a lower priority beside it. */
+/** Runs test files of any lanes. Those that need the CPU go first, with only work of a lower priority beside them. */
 export async function runFiles(files: readonly string[], flags: readonly string[]): Promise<Result[]> {
-  const urgent = files.filter((file) => file === NEEDS_A_CORE);
+  const urgent = files.filter((file) => NEED_THE_CPU.includes(file));
   const computing = files.filter((file) => ONLY_COMPUTES.test(file));
-  const pooled = files.filter((file) => file !== NEEDS_A_CORE && !computing.includes(file));
+  const pooled = files.filter((file) => !urgent.includes(file) && !computing.includes(file));
   const runInForeground = async (): Promise<Result[]> => [
     ...(await runJest(urgent, { workers: 1, flags })),
     ...(await runInPool(pooled, flags)),
