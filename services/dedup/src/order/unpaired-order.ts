@@ -78,11 +78,10 @@ export class UnpairedOrder {
     if (headers.span === undefined || !(mayOvertake || this.#byKey.has(key))) {
       return this.#filter.pass({ record, headers, transaction });
     }
-    // A hole begins before the pause, and the table may have forgotten that time since.
-    const reading = this.#filter.prepare(
-      entry,
-      Math.min(LONGEST_INTERVAL_MS, Math.max(0, headers.span.minTimestampMs - reachedMs) + PACE_MS),
-    );
+    // A hole begins before the pause, and the table may have forgotten that time since. The same goes for an overtaken
+    // request, which may follow a hole itself.
+    const apartMs = reachedMs === Infinity ? 0 : Math.abs(headers.span.minTimestampMs - reachedMs);
+    const reading = this.#filter.prepare(entry, Math.min(LONGEST_INTERVAL_MS, apartMs + PACE_MS));
     const runs = { keys: [0], counts: [headers.samples] };
     const pass = (): Promise<void> | undefined =>
       this.#withGate(entry, mayOvertake, (gate) => this.#filter.pass({ record, headers, transaction, gate, runs }));
