@@ -307,7 +307,9 @@ describe('exactly once', () => {
         if (lapsesLeft > 0 && hasForgottenCluster(withCrashes) && !isDeepStrictEqual(got, wanted)) {
           lapsesLeft--;
           excuses.add('a replay that differs after a cluster was forgotten');
-        } else expect(got).toEqual(wanted);
+          return;
+        }
+        expect(got).toEqual(wanted);
       }),
       { numRuns },
     );
