@@ -13,6 +13,12 @@ export interface Delivered extends Sample {
   readonly arrivedAtMs: number;
 }
 
+/** The time from one interval before a hole to one after it, Unix ms. */
+export interface Hole {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
 export interface SeriesCase {
   readonly name: string;
   readonly isCounter: boolean;
@@ -25,6 +31,8 @@ export interface SeriesCase {
   readonly lacksUp?: boolean;
   /** Samples that arrived later may still be on their way to the output. By default all are due. */
   readonly dueAtMs?: number;
+  /** Whether a replica's sample is not promised for a hole, because it is a standby's and two faults coincide there. */
+  readonly isUnpromised?: (sample: Delivered, replica: number, hole: Hole) => boolean;
   /** Compares an output value with a sent one, for stores that round. */
   readonly isSameValue?: (output: number, sent: number) => boolean;
 }
@@ -183,6 +191,7 @@ class SeriesJudge {
   /** Returns the samples up to a time that could follow `last`. The promise begins at a replica's third sample. */
   #unusedAfter(last: Traced, next: Traced, untilMs: number): readonly Unused[] {
     const fromMs = last.timestampMs + this.#intervalMs / 2;
+    const hole = { fromMs: last.timestampMs - this.#intervalMs, toMs: next.timestampMs + this.#intervalMs };
     return this.#given.replicas.flatMap((sent, replica) => {
       const wasSending = sent.some(({ arrivedAtMs }) => Math.abs(arrivedAtMs - last.arrivedAtMs) <= this.#widestMs);
       const deadlineMs = next.arrivedAtMs + IN_TIME_MS[wasSending ? 'sending' : 'silent'];
@@ -190,7 +199,9 @@ class SeriesJudge {
         if (position < 2) return "is one of a replica's first two";
         if (this.#looksRemovedAfter(last)) return 'is of a target that looks removed';
         if (this.#followsCommonFailure(sample, sent, last)) return 'follows a failure of both replicas';
-        return sample.arrivedAtMs > deadlineMs ? 'came too late' : this.#misfitOf(last, sample);
+        if (sample.arrivedAtMs > deadlineMs) return 'came too late';
+        const isUnpromised = this.#given.isUnpromised?.(sample, replica, hole) === true;
+        return this.#misfitOf(last, sample) ?? (isUnpromised ? "is a standby's while two faults coincide" : undefined);
       };
       return (this.#real[replica] ?? []).flatMap((sample, position) =>
         sample.timestampMs >= fromMs && sample.timestampMs <= untilMs

@@ -42,6 +42,12 @@ describe('the judge of the promise', () => {
     expect(kindsOf([A, B], output)).toEqual([]);
   });
 
+  test('accepts a gap only if none of its fillers is promised', () => {
+    expect(kindsOf([A, B], A, { isUnpromised: (_sample, replica) => replica === 1 })).toEqual([]);
+    expect(kindsOf([A, B], A, { isUnpromised: (_sample, replica) => replica === 0 })).toEqual([GAP]);
+    expect(kindsOf([A, B], A, { isUnpromised: (_sample, _replica, { toMs }) => toMs < 40_000 })).toEqual([GAP]);
+  });
+
   test.each<[kind: string, output: readonly Sample[]]>([
     [GAP, A],
     [GAP, [...BEFORE, ...scrapes(63, 123)]],

@@ -12,7 +12,7 @@ import {
   type SeriesCase,
 } from '../../../harness/judge/promise.ts';
 import { exportSeries } from '../../../harness/stage/query.ts';
-import { type Failovers, injectFaults } from './faults.ts';
+import { type Failovers, type History, injectFaults } from './faults.ts';
 import { jobsOf, type Sender } from './jobs.ts';
 import { keyOf, type MixedPair, type MixedStage, REPLICAS, withMixedStage } from './stage.ts';
 
@@ -47,7 +47,7 @@ export function runMixed(report: (message: string) => void): Promise<MixedOutcom
   });
 }
 
-async function outcomeOf(stage: MixedStage, failovers: Failovers): Promise<MixedOutcome> {
+async function outcomeOf(stage: MixedStage, { failovers, timeline }: History): Promise<MixedOutcome> {
   const dueAtMs = Date.now() - SETTLE_MS;
   const stored = await readStore(stage);
   const pairs = Object.values(stage.pairs);
@@ -59,9 +59,11 @@ async function outcomeOf(stage: MixedStage, failovers: Failovers): Promise<Mixed
     const { sender } = pair;
     if (failovers[sender] === null) findings.push(`${sender}: no failover while the elected replica was dead`);
     const byJob = casesOf(pair, stored, excuses);
+    const isUnpromised: SeriesCase['isUnpromised'] = ({ arrivedAtMs }, replica, hole) =>
+      timeline.hasTwoFaults(sender, hole) && timeline.wasStandby(sender, REPLICAS[replica] ?? '', arrivedAtMs);
     for (const [job, cases] of byJob) {
       const own = new Findings();
-      for (const one of cases) judgePromise({ ...one, dueAtMs }, own);
+      for (const one of cases) judgePromise({ ...one, dueAtMs, isUnpromised }, own);
       excuses.addAll(own.excuses);
       findings.push(...own.lines.map((line) => `${sender}, ${job}: ${line}`));
     }

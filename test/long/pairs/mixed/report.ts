@@ -48,7 +48,8 @@ above 1.5 where neither replica has a sample, as with Tandem's own metrics while
     table(['', 'series', 'samples stored', 'widest step in a replica', 'widest step in the store'], rows),
     `Proxies record what each replica delivered, and every stored series is held to
 the promise. The run fails on a gap that a replica could fill, a series that ends while a
-replica has it, a double, a false counter reset or a sample that no replica sent. Series with NaN values are left out,
+replica has it, a double, a false counter reset or a sample that no replica sent. Where two faults coincide, it only
+counts the holes that a standby could have filled, as the promise has it. Series with NaN values are left out,
 because the store drops those. ${violations([{ id: outcome.id, findings }])}`,
     `Measured on ${outcome.measuredAt.slice(0, 10)}: ${machineText(environment)}, ${versions.join(', ')}.`,
   ];
