@@ -45,6 +45,7 @@ describe('the judge of warnings, when the elected replica is down from 60 to 70 
 
   test.each([
     ['rare_clock_seconds', true, 0],
+    ['rare_clock_seconds and 1 more', true, 0],
     ['rare_clock_seconds', false, 1],
     ['app_clock_seconds, rare_clock_seconds', true, 1],
   ])(

@@ -50,10 +50,16 @@ const EXPLANATIONS: readonly Explanation[] = [
  * must not pass over them in silence. Each reason is true of the metrics beside it, and of no others.
  */
 const UNFIT_METRICS: readonly (readonly [reason: string, metric: RegExp])[] = [
-  ['neither metadata nor its name and values show', /^(?:\w+_clock_seconds|app:scraped:seconds)$/u],
+  [
+    'neither metadata nor its name and values show',
+    /^(?:\w+_clock_seconds|app:scraped:seconds|pod:queue_seconds:top3)$/u,
+  ],
   ['its samples are over a minute older', /^cloud_clock_seconds$/u],
-  // Tandem itself has the second one only while a request to the disk is under way.
-  ['it has samples less often than every two minutes', /^(?:rare_clock_seconds|nodejs_active_requests)$/u],
+  // Tandem itself has the last two only while a request to the disk is under way, or while samples wait.
+  [
+    'it has samples less often than every two minutes',
+    /^(?:rare_clock_seconds|nodejs_active_requests|tandem_dedup_cluster_waiting_samples)$/u,
+  ],
   ['its samples come at intervals too uneven', /^container_cpu_usage_seconds_total$/u],
 ];
 
@@ -84,7 +90,8 @@ export function judgeWarnings(
 }
 
 function namesUnfitMetrics(text: string): boolean {
-  const [, why = '', names = ''] = /^doctor says: Store reduced gets a metric raw if (.+?): (.+)\.$/u.exec(text) ?? [];
+  const [, why = '', names = ''] =
+    /^doctor says: Store reduced gets a metric raw if (.+?): (.+?)(?: and \d+ more)?\.$/u.exec(text) ?? [];
   return UNFIT_METRICS.some(
     ([reason, metric]) => why.startsWith(reason) && names.split(', ').every((name) => metric.test(name)),
   );

@@ -38,7 +38,7 @@ export interface Statement {
 }
 
 /** All that a run has seen. Times in reports count from `originMs`. */
-export interface Run extends Pick<Stage, 'sent' | 'stored' | 'pages'> {
+export interface Run extends Pick<Stage, 'sent' | 'stored' | 'storedReduced' | 'pages'> {
   readonly plan: Plan;
   readonly originMs: number;
   /** When all senders ran. */
@@ -123,6 +123,7 @@ export function runInstallation(plan: Plan, { script, report }: RunOptions = {})
       elections,
       sent,
       stored,
+      storedReduced: stage.storedReduced,
       statements: plan.asksTandem ? [...(await askTandem(stage, script)), await compareStores(stage, fromMs)] : [],
       versions: [...new Set(Array.from(stage.senders.values(), ({ peer }) => peer.version))].toSorted(),
       tandemLog: stage.tandem.process.output.text,

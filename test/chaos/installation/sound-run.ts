@@ -31,6 +31,7 @@ export function soundRun(whole: Plan): Run {
       ['prod/b', scrapesAt(scrapeTimesMs(plan, 1000))],
     ]),
     stored: { tandem: scrapesAt(scrapeTimesMs(plan)), plain: scrapesAt(scrapeTimesMs(plan)) },
+    storedReduced: new Map(),
     reduced: { live: [], afterwards: [] },
     checkups: [{ fromMs: 0, toMs: 0, problems: [], alerts: [] }],
     elections: [],

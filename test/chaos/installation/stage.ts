@@ -42,6 +42,8 @@ export interface Stage {
   readonly stores: Readonly<Record<Way, Peer>>;
   /** It gets the aggregates of every job, if the plan has it. */
   readonly reduced: Peer | undefined;
+  /** What that store has got. It helps to explain a finding, and is not judged. */
+  readonly storedReduced: Arrivals;
   /** By `<cluster>/<replica>`, as is `sent`. */
   readonly senders: ReadonlyMap<string, Sender>;
   readonly sent: ReadonlyMap<string, Arrivals>;
@@ -109,9 +111,11 @@ async function launchStage(plan: Plan, script: string | undefined, keep: Keep): 
     alerting: { enabled: true, alertmanagers },
   };
   const reduced = plan.hasReducedStore ? await launchStore('reduced-store', {}) : undefined;
+  const storedReduced: Arrivals = new Map();
+  const toReduced = reduced && keep(await tap(reduced.url, storedReduced));
   const targets = [
     { name: 'store', url: store.writeUrl },
-    ...(reduced === undefined ? [] : [{ name: 'reduced', url: `${reduced.url}/api/v1/write`, aggregate: [EVERY_JOB] }]),
+    ...(toReduced === undefined ? [] : [{ name: 'reduced', url: toReduced.writeUrl, aggregate: [EVERY_JOB] }]),
   ];
   // Without this key, doctor rightly warns of an open console. An earlier build may not know it.
   const web = script === undefined ? { allowed_hosts: ['localhost'] } : undefined;
@@ -145,7 +149,20 @@ async function launchStage(plan: Plan, script: string | undefined, keep: Keep): 
   };
   await settleAll(plan.clusters.map(launchCluster));
   const stores = { tandem: tandemStore, plain: plainStore };
-  return { world, exporters, tandem, monitor, plainWay, stores, reduced, senders, sent, stored, pages: pager.pages };
+  return {
+    world,
+    exporters,
+    tandem,
+    monitor,
+    plainWay,
+    stores,
+    reduced,
+    storedReduced,
+    senders,
+    sent,
+    stored,
+    pages: pager.pages,
+  };
 }
 
 /** Starts a proxy that records the writes that the server at `url` accepts. */

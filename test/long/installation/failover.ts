@@ -56,10 +56,12 @@ export function judgeFailover(run: Run): Failover {
     const ageOf = (answers: Answers, way: Way): number => world.clock(answers.atMs) - lowestOf(answers[way]);
     // Prometheus 2 and 3 spell `le` differently, so dedup uses the standby's histograms only once it has elected it.
     // `rate` needs two samples, and a minute has only one if the newest is over 45 s old. For that pair, the judge
-    // therefore accepts an empty rate at the moments at which the plain way has none either.
+    // therefore accepts an empty rate at the moments at which the plain way has none either, and any age that the plain
+    // way reaches too.
     const isMixed = cluster === UPGRADE.name;
     const limit = isMixed ? MAX_MIXED_AGE_SECONDS : MAX_AGE_SECONDS;
-    check(APP_CLOCK, `is over ${limit} s old`, (answers) => ageOf(answers, 'tandem') > limit);
+    const plainAge = isMixed ? Math.max(...during(APP_CLOCK).map((answers) => ageOf(answers, 'plain'))) : 0;
+    check(APP_CLOCK, `is over ${limit} s old`, (answers) => ageOf(answers, 'tandem') > Math.max(limit, plainAge));
     check(rate, 'is empty', ({ tandem, plain }) => isEmpty(tandem) && !(isMixed && isEmpty(plain)));
     const emptyInBoth = during(rate).filter(({ tandem, plain }) => isEmpty(tandem) && isEmpty(plain));
     if (isMixed) excuses.add('a rate of the mixed pair that is empty in both stores', emptyInBoth.length);

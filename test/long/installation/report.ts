@@ -82,8 +82,8 @@ ${run.versions.join(', ')}.`,
 }
 
 /** Writes a line for each series of each sender and store, with its samples as `[time, value, arrival]` in Unix ms. */
-export function writeSamples({ sent, stored }: Run, isThisBuild: boolean): void {
-  const lines = [...sent, ...Object.entries(stored)].flatMap(([source, arrivals]) =>
+export function writeSamples({ sent, stored, storedReduced }: Run, isThisBuild: boolean): void {
+  const lines = [...sent, ...Object.entries({ ...stored, reduced: storedReduced })].flatMap(([source, arrivals]) =>
     Array.from(arrivals, ([series, { samples }]) => {
       const rows = samples.map((each) => [each.timestampMs, each.stale ? 'stale' : each.value, each.arrivedAtMs]);
       return `${JSON.stringify({ source, series, samples: rows })}\n`;

@@ -18,6 +18,7 @@ describe('a label in a chat', () => {
     ['slack', 'http://a/@b', 'http://a/%40b'],
     ['slack', 'a\0\u001b\u202e\n', 'a���\n'],
     ['markdown', 'a@everyone', 'a@·everyone'],
+    ['markdown', 'A@EVERYONE', 'A@·EVERYONE'],
     ['markdown', '[a](http://b)', '[a]·(http://b)'],
     ['markdown', '<at>a</at>', '＜at>a＜/at>'],
     ['jira', '[~a] [b|http://c] !http://d! e|f', '[·~a] [b｜http://c] ！http://d! e|f'],

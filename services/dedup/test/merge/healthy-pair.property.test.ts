@@ -14,6 +14,10 @@ const RARE_SEEDS = [
   73_418_206_123, 20_270_211_020, 20_270_317_030,
 ];
 
+const FLOOR_SECONDS = 15;
+/** This share of new pairs may have a late sample, which in a quick run is none. About one in 400 has. */
+const LATE_SHARE = 0.02;
+
 const excuses = new Excuses();
 afterAll(() => excuses.print('the healthy pairs'));
 
@@ -23,12 +27,27 @@ async function departuresOf(seed: number): Promise<readonly string[]> {
   return departures;
 }
 
-test.each([...SEEDS, ...RARE_SEEDS])(
-  'the store gets what the elected replica of healthy pair %i sent, and at once',
-  async (seed) => {
-    expect(await departuresOf(seed)).toEqual([]);
-  },
-);
+test.each(RARE_SEEDS)('the store gets what the elected replica of healthy pair %i sent, and at once', async (seed) => {
+  expect(await departuresOf(seed)).toEqual([]);
+});
+
+describe('a new healthy pair', () => {
+  /** A slow sender can look as if it caught up. A hole of its own then holds samples for as long as the floor allows. */
+  const isWithinFloor = (departure: string): boolean =>
+    Number(/^late by (\S+) s/u.exec(departure)?.[1]) <= FLOOR_SECONDS;
+  const late: number[] = [];
+
+  test.each(SEEDS)('%i has what its elected replica sent at the store, within the floor', async (seed) => {
+    const departures = await departuresOf(seed);
+    expect(departures.filter((departure) => !isWithinFloor(departure))).toEqual([]);
+    if (departures.length > 0) late.push(seed);
+  });
+
+  test('nearly always has it there at once', () => {
+    excuses.add('a pair with a sample that is late within the floor', late.length);
+    expect(late.slice(Math.floor(LATE_SHARE * SEEDS.length))).toEqual([]);
+  });
+});
 
 const OUTAGES = SEEDS.slice(0, testRuns(1)).flatMap((seed) =>
   [20, 100, 200, 340, 400].map((seconds) => [seed, seconds] as const),

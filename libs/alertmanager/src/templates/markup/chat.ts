@@ -10,7 +10,7 @@ export function escapeAtSign(text: string, at: number): string {
   const before = text.slice(Math.max(0, at - REACH), at);
   const after = text.slice(at + 1, at + 16);
   // Discord finds its two group mentions even inside a word.
-  const inWord = /[a-z\d]/i.test(before.slice(-1)) && !/^(everyone|here)/.test(after);
+  const inWord = /[a-z\d]/i.test(before.slice(-1)) && !/^(everyone|here)/i.test(after);
   if (inWord || !/^\S/.test(after)) return '@';
   const url = before.lastIndexOf('://');
   return url >= 0 && !/[\s<>|)]/.test(before.slice(url)) ? '%40' : `@${ZERO_WIDTH_SPACE}`;
