@@ -1,8 +1,9 @@
 // What a user asks the reduced store by the labels that it keeps. The oracle is Tandem's other store.
 import type { Span } from '../../harness/data/samples.ts';
-import type { Answer } from '../../harness/judge/answers.ts';
+import type { Answer, Vector } from '../../harness/judge/answers.ts';
 import { ask, STEP_MS } from './ask.ts';
-import type { Plan } from './plan.ts';
+import { CORES } from './exporters.ts';
+import { type Plan, renamedTargets } from './plan.ts';
 import { SOME } from './questions.ts';
 import type { Stage } from './stage.ts';
 
@@ -12,6 +13,11 @@ export interface ReducedQuestion {
   readonly intervalMs: number;
   /** Its range, or 0. */
   readonly rangeMs: number;
+  /**
+   * The true answer, if the raw store counts a renamed target twice. An aggregate may still be waiting for the old name
+   * then, and has it once.
+   */
+  readonly withoutDoubles?: Vector;
 }
 
 /** The answers of both stores about one cluster and moment. */
@@ -23,10 +29,10 @@ export interface BothAnswers {
   readonly reduced: Answer;
 }
 
-export function reducedQuestionsOf({
-  intervalMs,
-  otherIntervalsMs: [fastMs, slowMs],
-}: Plan): readonly ReducedQuestion[] {
+export function reducedQuestionsOf(plan: Plan): readonly ReducedQuestion[] {
+  const { intervalMs } = plan;
+  const [fastMs, slowMs] = plan.otherIntervalsMs;
+  const allCores = Object.fromEntries(CORES.map((cores, socket) => [socket, cores * renamedTargets(plan).length]));
   const sum = (selector: string, by = 'job', everyMs = intervalMs): ReducedQuestion => ({
     query: `sum by (cluster, ${by}) (${selector})`,
     intervalMs: everyMs,
@@ -47,7 +53,7 @@ export function reducedQuestionsOf({
     ),
     sum(`pod_cpu_limit{${SOME}}`, 'namespace'),
     sum(`kube_pod_info{${SOME}}`, 'namespace'),
-    sum(`renamed_cores{${SOME}}`, 'socket'),
+    { ...sum(`renamed_cores{${SOME}}`, 'socket'), withoutDoubles: allCores },
     sum(`worker_clock_seconds{${SOME}}`),
     sum(`batch_records{${SOME}}`),
     sum(`fast_clock_seconds{${SOME}}`, 'job', fastMs),

@@ -33,7 +33,7 @@ export function judgeReduced(run: Run): ReducedOutcome {
   for (const when of ['live', 'afterwards'] as const) {
     for (const [query, answers] of Map.groupBy(run.reduced[when], keyOf)) {
       const judged = answers.filter((each) => isJudged(run, each, when, excuses));
-      const errors = judged.map((each) => worstErrorOf(each, raw.get(query) ?? []));
+      const errors = judged.map((each) => worstErrorOf(each, raw.get(query) ?? [], when));
       const wrong = errors.filter(({ share }) => Math.abs(share) > TOLERANCE);
       counts[when][0] += judged.length;
       counts[when][1] += wrong.length;
@@ -68,9 +68,10 @@ interface AnswerError extends Deviation {
 }
 
 /** Finds the series that lies furthest outside what the raw store has had lately. */
-function worstErrorOf({ question, atMs, reduced }: BothAnswers, all: readonly BothAnswers[]): AnswerError {
+function worstErrorOf({ question, atMs, reduced }: BothAnswers, all: readonly BothAnswers[], when: When): AnswerError {
   const fromMs = atMs - 2 * question.intervalMs - DATED_AFTER_MS;
   const lately = all.filter((each) => each.atMs >= fromMs && each.atMs <= atMs).map((each) => vectorOf(each.raw));
+  if (when === 'live' && question.withoutDoubles !== undefined) lately.push(question.withoutDoubles);
   const own = vectorOf(reduced);
   let worst: AnswerError = { atMs, share: 0, problem: '' };
   for (const series of new Set([own, ...lately].flatMap((vector) => Object.keys(vector)))) {

@@ -54,6 +54,15 @@ describe('the judge of the reduced store', () => {
     expect(judgeReduced(run).findings).toEqual(expected.map((text) => expect.stringContaining(text)));
   });
 
+  test.each([
+    [90, 0],
+    [70, 1],
+  ])('judges %i where the raw store has 100, of which 20 are doubles', (app, found) => {
+    const { live, afterwards } = answering({ app }, 60_000).reduced;
+    const doubled = live.map((each) => ({ ...each, question: { ...each.question, withoutDoubles: { app: 80 } } }));
+    expect(judgeReduced({ ...SOUND, reduced: { live: doubled, afterwards } }).findings).toHaveLength(found);
+  });
+
   test('counts the answers of one aggregate that went without a late pod', () => {
     const { findings, excuses } = judgeReduced(answering({ app: 50 }, 14_000));
     expect(findings).toEqual([]);
