@@ -121,7 +121,7 @@ events takes --against and these flags:
                  ${EVENT_IDS.slice(5).join(', ')},
                  ${OWN_EVENT_IDS.join(', ')};
                  own stands for those of the last line (default all)
-  --subjects     ${EVENT_SUBJECTS.join(', ')} (default all, side by side)
+  --subjects     ${EVENT_SUBJECTS.join(', ')} (default all, side by side), except in Tandem's own events
   --encodings    ${ENCODINGS.join(', ')} (default snappy)
   --series       series counts per replica (default ${EVENTS.series}, or ${OWN_EVENTS.series} for Tandem's own events)
   --warm-up      seconds before the healthy minute, over 30 (default ${EVENTS.warmUpSeconds}, or ${OWN_EVENTS.warmUpSeconds})

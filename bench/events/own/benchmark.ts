@@ -12,7 +12,7 @@ import { eventsOfServices } from './events.ts';
 import type { OwnEventRow, OwnEventsResult } from './report.ts';
 import { runOwnEvents, SELECTED_SHARE } from './run.ts';
 
-type Common = 'subjects' | 'shards' | 'against' | 'warmUpSeconds' | 'seconds' | 'report';
+type Common = 'shards' | 'against' | 'warmUpSeconds' | 'seconds' | 'report';
 
 interface OwnEventsOptions extends Pick<EventsOptions, Common> {
   readonly events: readonly string[];
@@ -24,10 +24,10 @@ interface OwnEventsOptions extends Pick<EventsOptions, Common> {
 
 /** Measures how long deploys and failures of Tandem delay samples and pages. Returns nothing if none is chosen. */
 export async function benchOwnEvents(options: OwnEventsOptions): Promise<OwnEventsResult | undefined> {
-  const { series, subjects, against, warmUpSeconds, seconds, shards = Math.ceil(series / SERIES_PER_SHARD) } = options;
+  const { series, against, warmUpSeconds, seconds, shards = Math.ceil(series / SERIES_PER_SHARD) } = options;
   const groups = readGroups(options.rules ?? join(ROOT, OWN_RULES));
-  const ofServices = subjects.includes('tandem-kafka') ? eventsOfServices(options.events) : [];
-  const hasUp = subjects.includes('tandem-embedded') && options.events.includes('up-restart');
+  const ofServices = eventsOfServices(options.events);
+  const hasUp = options.events.includes('up-restart');
   const rows: OwnEventRow[] = [];
   for (const script of against === undefined ? [undefined] : [undefined, against]) {
     const common = { ...options, groups, shards, script };
