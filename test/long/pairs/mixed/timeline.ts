@@ -34,11 +34,12 @@ export class Timeline {
 
   /** Keeps asking a Tandem for its elections, whenever it answers, until the signal aborts. */
   async watch(url: string, signal: AbortSignal): Promise<void> {
-    for (; !signal.aborted; await delay(POLL_MS)) {
+    while (!signal.aborted) {
       for (const sender of SENDERS) {
         const elected = (await clusterStatus(url, sender).catch(() => undefined))?.elected?.replica;
         if (elected !== undefined) this.#sightings.push({ sender, elected, atMs: Date.now() });
       }
+      await delay(POLL_MS);
     }
   }
 
