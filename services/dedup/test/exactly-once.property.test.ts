@@ -25,8 +25,9 @@ import { SimulatedLog, SimulatedStorage, type StepOutcome } from './support/simu
 
 const SERIES = ['s0', 's1', 's2'];
 /**
- * A takeover does not read the series of a cluster that has been forgotten. If that returns, it can get other fills and
- * markers than without the takeover. This share of the replays may differ like that, which in a quick run is none.
+ * When an instance takes a partition over, it does not read the series of a cluster that dedup has forgotten. If that
+ * cluster sends again, the new owner can write other fills and stale markers than the old one would have. The test accepts
+ * that in this share of the replays. With the few replays of CI, that rounds down to none.
  */
 const LAPSE_SHARE = 0.01;
 

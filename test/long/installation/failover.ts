@@ -56,8 +56,8 @@ export function judgeFailover(run: Run): Failover {
     const ageOf = (answers: Answers, way: Way): number => world.clock(answers.atMs) - lowestOf(answers[way]);
     // Prometheus 2 and 3 spell `le` differently, so dedup uses the standby's histograms only once it has elected it.
     // `rate` needs two samples, and a minute has only one if the newest is over 45 s old. For that pair, the judge
-    // therefore accepts an empty rate at the moments at which the plain way has none either, and any age that the plain
-    // way reaches too.
+    // accepts an empty rate while the plain way's is empty too. It also lets Tandem's newest sample get as old as the
+    // plain way's gets in the same failover.
     const isMixed = cluster === UPGRADE.name;
     const limit = isMixed ? MAX_MIXED_AGE_SECONDS : MAX_AGE_SECONDS;
     const plainAge = isMixed ? Math.max(...during(APP_CLOCK).map((answers) => ageOf(answers, 'plain'))) : 0;

@@ -44,9 +44,9 @@ const UPGRADES_STEP: ReleaseCheck = {
 };
 
 /**
- * The real pairs and the installation never run together, because their scrapes time out on a busy machine. Each has
- * steps beside it that mostly wait, or that take only the CPU that is left. The live queries measure delays, so they
- * run alone.
+ * The real pairs and the installation never run together, because their scrapes time out on a busy machine. Beside
+ * each of them, the check runs only steps that mostly wait or have a low priority. It runs the live queries alone,
+ * because they measure delays.
  */
 function longStages(seed: number): ReleaseCheck[][] {
   return [

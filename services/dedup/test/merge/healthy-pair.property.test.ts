@@ -15,7 +15,7 @@ const RARE_SEEDS = [
 ];
 
 const FLOOR_SECONDS = 15;
-/** This share of new pairs may have a late sample, which in a quick run is none. About one in 400 has. */
+/** The test accepts a late sample in this share of the new pairs. With the few pairs of CI, that rounds down to none. */
 const LATE_SHARE = 0.02;
 
 const excuses = new Excuses();
@@ -32,7 +32,10 @@ test.each(RARE_SEEDS)('the store gets what the elected replica of healthy pair %
 });
 
 describe('a new healthy pair', () => {
-  /** A slow sender can look as if it caught up. A hole of its own then holds samples for as long as the floor allows. */
+  /**
+   * Dedup can mistake a sender that writes every 15 s for one that sends a backlog. If a series then skips a sample,
+   * dedup holds its next one for up to 15 s.
+   */
   const isWithinFloor = (departure: string): boolean =>
     Number(/^late by (\S+) s/u.exec(departure)?.[1]) <= FLOOR_SECONDS;
   const late: number[] = [];

@@ -32,11 +32,11 @@ const RARE_SEEDS = [75_505_582, 75_505_594, 75_505_643, 75_505_648, 31_337_009, 
 const LATE_START_SEED = 20_270_118;
 /** In these, the first samples of a series are overtaken, or its last ones are retried minutes later. */
 const YOUNG_SEEDS = [75_505_731, 61_702_861, 61_702_889, 73_418_225, 73_418_233, 73_418_248];
-/** In this one, a takeover comes between the requests of a backlog. */
+/** In this story, another instance of dedup takes the partition over while the sender delivers its backlog. */
 const TAKEOVER_SEED = 50_001_048;
 /** In these a pair loses or misplaces samples, as it does behind a plain tracker. */
 const LAPSING_SEEDS = [50_001_010, 50_001_011, 50_002_004, 50_002_008, 50_002_134];
-/** This share of new stories may have lapses, which in a quick run is none. About one in 50 has. */
+/** The test accepts lapses in this share of the new stories. With the few stories of CI, that rounds down to none. */
 const LAPSE_SHARE = 0.08;
 
 interface Verdict {
@@ -94,7 +94,10 @@ function electionsOf(storage: SimulatedStorage): readonly { replica: string; sou
   });
 }
 
-/** Returns the times of a series that a store keeps behind a plain tracker with the same elections. */
+/**
+ * Plays a plain tracker that elects the same replicas as dedup did, in front of a store that refuses samples out of
+ * order. Returns the timestamps that the store has of one series.
+ */
 function keptBehindTracker(storage: SimulatedStorage, requests: readonly TestRequest[], name: string): number[] {
   const elections = electionsOf(storage);
   const kept: number[] = [];

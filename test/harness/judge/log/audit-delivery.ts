@@ -37,8 +37,8 @@ export function auditDelivery(
 }
 
 /**
- * Returns the largest number of earlier requests that it takes to account for what a single request repeats. While
- * commits fail, a request can be sent again in parts, and then whole. That still repeats one request.
+ * Finds the request that repeats the samples of the most earlier requests, and returns their number. While its commits
+ * fail, forward may send a request again in parts, and then whole. This counts as a repeat of one request.
  */
 export function mostRequestsRepeated(deliveries: readonly Delivery[]): number {
   const requestsWith = new Map<string, ReadonlySet<string>[]>();

@@ -48,7 +48,7 @@ export class Timeline {
     return own.filter((fault) => fault.fromMs <= toMs && fault.toMs >= fromMs).length > 1;
   }
 
-  /** Whether another replica was elected both just before and just after a time. */
+  /** Checks whether Tandem named another replica as elected, both in its last answer before a time and in its next. */
   wasStandby(sender: Sender, replica: string, atMs: number): boolean {
     const own = this.#sightings.filter((sighting) => sighting.sender === sender);
     const around = [own.findLast((one) => one.atMs <= atMs), own.find((one) => one.atMs >= atMs + POLL_MS)];

@@ -80,7 +80,8 @@ export function isUnusualPause(pauseMs: number, { elected, nowMs }: Situation, r
  */
 function owesScrape(view: OutputView, { inventory }: RecentRecords, heardAtMs: number, cadence: Cadence): boolean {
   const { table, targets, situation } = view;
-  // Once its own records have expired, the cadence is a standby's, and may be that within a single burst.
+  // After six silent minutes, dedup has no record of the elected replica left, and takes the pause between a standby's
+  // requests instead. Those may all be from one burst, so they do not show that the replica sends often.
   const isBusy = cadence.electedMs <= LATE_MS && situation.nowMs - heardAtMs < RECENT_MS;
   const wasThere = (key: number, atMs: number): boolean =>
     situation.replicas.some(({ replica }) => {
