@@ -20,6 +20,8 @@ const EU = { cluster: 'eu' };
 const SELF = { job: 'prometheus', instance: 'localhost:9090' };
 const RULE = { job: 'rules' };
 const CLOUD = { job: 'cloud' };
+/** The replica `a` is away from this job for 100 s. */
+const FAILED_OVER = { job: 'failed-over' };
 const A = seconds(2);
 const B = seconds(12);
 const RESTARTED = [...seconds(2, 200), ...seconds(302)];
@@ -64,6 +66,19 @@ function scraped(at: readonly number[], ofItself: readonly number[]): SeriesInpu
     ...['ended_result', 'cut_result', 'lost_result'].map((metric) => recorded(metric, seconds(7), {})),
     series('up', ofItself, CLOUD),
     series('backdated', backdated(ofItself), CLOUD),
+    series('up', ofItself, FAILED_OVER),
+    ...['born', 'born_and_lost'].map((metric) =>
+      series(
+        metric,
+        ofItself.filter((second) => second > 205),
+        FAILED_OVER,
+      ),
+    ),
+    series('interrupted', ofItself, FAILED_OVER),
+    series(
+      'born_in_health',
+      at.filter((second) => second > 205),
+    ),
     recorded('flapping', [...seconds(7, 112), ...(at === A ? [172, 187] : [367, 382])], {}, [
       127,
       at === A ? 202 : 397,
@@ -89,6 +104,11 @@ const STORED = [
   recorded('flapping', seconds(7, 112), EU, [127]),
   recorded('ALERTS', EACH_MINUTE, EU, [203]),
   recorded('cut_result', seconds(7, 300), EU),
+  series('up', B, { ...EU, ...FAILED_OVER }),
+  series('born', seconds(252), { ...EU, ...FAILED_OVER }),
+  series('born_and_lost', seconds(432), { ...EU, ...FAILED_OVER }),
+  series('interrupted', [...seconds(12, 200), ...seconds(252)], { ...EU, ...FAILED_OVER }),
+  series('born_in_health', seconds(257), EU),
 ];
 
 const TO_STORE = [
@@ -159,6 +179,10 @@ withStores('tandem compare', () => {
     ['cut_result', 'b', 1, 'it ends early'],
     ['lost_result', 'b', 1, 'Missing from store: 1 series'],
     ['backdated', 'a b', 1, 'no sample for 120s'],
+    ['born', 'a b', 0, '1 series that appeared while a replica was down'],
+    ['born_and_lost', 'a b', 1, 'it begins late'],
+    ['born_in_health', 'a b', 1, 'it begins late'],
+    ['interrupted', 'a b', 1, 'no sample for 60s'],
     ['flapping', 'a b', 0, '1 series that a healthy replica seems not to have had'],
     ['ALERTS', 'a b', 1, 'absent at'],
     ['ALERTS', 'b', 3, 'Compare with both replicas'],

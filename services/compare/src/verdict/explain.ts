@@ -112,6 +112,7 @@ async function byReplica(
   if (replicas.length > 1) {
     const maySkip = isAlert(series) || wasEnded(series, lack);
     if (maySkip && (await isDisputedInTurns(series, lack, replicas, witnesses))) return 'disputed';
+    if (resumes && (await isBornInFailover(series, lack, { sides, witnesses }))) return 'bornInFailover';
     const wasAway = isOfSender && series.references.some((copy) => lacksOf([copy], series.references, lack).length > 0);
     return resumes && wasAway ? 'ofSender' : undefined;
   }
@@ -127,6 +128,27 @@ async function byReplica(
   const before = mergedTimes(series.references).filter((atMs) => atMs < firstStoredMs);
   const isBrief = lack.toMs < firstStoredMs && (before.at(-1) ?? 0) - (before[0] ?? 0) <= LOOKBACK_MS;
   return isBrief ? 'otherResults' : undefined;
+}
+
+/**
+ * Checks whether a series appeared while a replica was down, and reached the store within the time of a failover. The
+ * store must have the scrapes of its target meanwhile, so a plain tracker's gap in all series is still a fault.
+ */
+async function isBornInFailover(
+  series: ReadSeries,
+  lack: Span,
+  { sides, witnesses }: Pick<Circumstances, 'sides' | 'witnesses'>,
+): Promise<boolean> {
+  const storedMs = mergedTimes(series.stored);
+  const beforeMs = storedMs.findLast((atMs) => atMs < lack.fromMs) ?? -Infinity;
+  const fromMs = mergedTimes(series.references).find((atMs) => atMs > beforeMs) ?? lack.fromMs;
+  const toMs = storedMs.find((atMs) => atMs > lack.toMs) ?? Infinity;
+  const intervalMs = commonPace(series.references, fromMs)?.longestMs ?? Infinity;
+  if (fromMs - beforeMs <= SEAM_INTERVALS * intervalMs || toMs - fromMs > IN_TRANSIT_MS) return false;
+  const span = { fromMs, toMs };
+  if (!(await witnesses.hasScraped(sides.store, series, span))) return false;
+  for (const server of sides.references) if (!(await witnesses.hasScraped(server, series, span))) return true;
+  return false;
 }
 
 /** A store that changes replicas can lack first what only the one had, and then what only the other had. */

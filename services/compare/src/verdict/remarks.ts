@@ -7,6 +7,8 @@ export const NOTES = {
     `Not held against ${store}: ${series} that a healthy replica seems not to have had either.`,
   ofSender: (series, store) =>
     `Not held against ${store}: gaps in ${series} that each replica scrapes from itself, so that the other cannot fill them.`,
+  bornInFailover: (series, store) =>
+    `Not held against ${store}: the first samples of ${series} that appeared while a replica was down. Until a failover, nothing shows that the other replica has the same values.`,
   thinned: (series, store) =>
     `Not held against ${store}: longer steps in ${series}, where it kept one sample for each -dedup.minScrapeInterval.`,
   superseded: (series, store) =>

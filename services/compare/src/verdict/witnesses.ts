@@ -76,6 +76,13 @@ export class Witnesses {
     return runsThrough(timesMs, isAtEdge ? inner : span, SEAM_INTERVALS * intervalMs);
   }
 
+  /** Returns whether a server's `up` shows good scrapes of a series' target throughout a span. */
+  async hasScraped(server: Server, series: ReadSeries, span: Span): Promise<boolean> {
+    const { goodMs } = await this.#scrapesOf(server, series, TARGET_LABELS);
+    const intervalMs = commonPace(series.references, span.fromMs)?.longestMs ?? 0;
+    return runsThrough(goodMs, span, SEAM_INTERVALS * intervalMs);
+  }
+
   /**
    * Even timestamps of an exporter look like those of a rule, but no stale marker ends them. If they are two minutes
    * old, a replica that is down at 12:02 lacks the sample of 12:00, although it worked well at 12:00.
