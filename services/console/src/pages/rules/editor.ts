@@ -13,6 +13,7 @@ import { EditorView, keymap, placeholder } from '@codemirror/view';
 import { parseMixed } from '@lezer/common';
 import { tags } from '@lezer/highlight';
 import { parser as yaml } from '@lezer/yaml';
+// Upgrade this together with `libs/promql`, or the editor suggests functions and operators that Tandem refuses.
 import {
   LanguageType,
   newCompleteStrategy,
