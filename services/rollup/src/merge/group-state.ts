@@ -77,6 +77,7 @@ export class GroupState {
   readonly #last: LastEvaluation;
   readonly #alerts: GroupAlerts;
   #hasBegun: boolean;
+  #recordsAfterMs: number | undefined;
   /** What earlier versions have recorded, until this one has passed it. */
   #earlier: RecordedOutput | undefined;
   /** The progress that this partition had when the state was made. */
@@ -101,6 +102,7 @@ export class GroupState {
     this.isPrimary = isPrimary;
     this.#last = last;
     this.#hasBegun = hasBegun;
+    this.#recordsAfterMs = hasBegun ? slowestOf(this.#position) : undefined;
     this.#earlierLanes = planned.laneScheme.adopt(outset?.earlier ?? last.position);
     const first = outset && { ...outset, earlier: this.#earlierLanes };
     this.pending = new PendingEvaluations(planned, sources, limits, hasBegun || !first ? this.#position : first);
@@ -181,6 +183,14 @@ export class GroupState {
   /** What has been recorded, or `undefined` if this version of the group has nothing yet. */
   get recorded(): Position | undefined {
     return this.#hasBegun ? this.#position : undefined;
+  }
+
+  /**
+   * This version records all ticks after this time (Unix ms), if it has begun. It may have earlier ones too, because the
+   * checkpoint does not say where it began.
+   */
+  get recordsAfterMs(): number | undefined {
+    return this.#recordsAfterMs;
   }
 
   /** Where it goes on from, which before its first tick is where earlier versions stand, if there are any. */
@@ -269,6 +279,7 @@ export class GroupState {
     });
     this.#last.position = joinPositions(before, evaluation.position, Math.max);
     this.#hasBegun = true;
+    this.#recordsAfterMs ??= timeMs - 1;
     return results.filter(
       ({ lane, outcomes, steps, elements, ended, left = [], provisional, unstored }) =>
         lanes.has(lane) ||

@@ -3,13 +3,15 @@ import {
   groupNameOf,
   hasAlertingRules,
   hasLanePerCluster,
+  hasRecordingRules,
   isEvaluation,
+  nextTick,
   originsAmong,
   type PlannedGroup,
   type PlannedRule,
   primaryPartitionOf,
 } from '@tandem/rules/groups';
-import { type Lane, notAfter, type Position } from '@tandem/rules/lanes';
+import { type Lane, notAfter, type Position, slowestOf } from '@tandem/rules/lanes';
 
 import { findAddedGroups } from '../../checkpoint/added-groups.ts';
 import type { Checkpoint, StoredCheckpoint } from '../../checkpoint/checkpoint.ts';
@@ -142,10 +144,10 @@ export class GroupVersions {
     const originsOf = originsAmong(this.planned);
     if (this.#repeatsOrigins(group, originsOf(group.planned), evaluation)) return false;
     // A rule that it gives up would pause until the group that takes it begins.
-    const takers = this.all.filter(
-      (each) => each.recorded === undefined && originsOf(each.planned).some((old) => older.includes(old)),
-    );
+    const allTakers = this.all.filter((each) => originsOf(each.planned).some((old) => older.includes(old)));
+    const takers = allTakers.filter((each) => each.recorded === undefined);
     if (takers.some((taker) => this.#wouldPrecede(group, taker, timeMs))) return false;
+    if (!isMoving(group, older) && allTakers.some((taker) => owesResults(group, taker))) return false;
     const hiding = [group, ...takers].flatMap((each) => this.#hidingFrom(each, originsOf(each.planned)));
     // If such an old version has recorded this tick on another primary, the history here lacks its results.
     const isHidden = hiding.some((each) => each !== group && !each.isAhead(timeMs));
@@ -315,6 +317,15 @@ function canReplace(group: GroupState, older: readonly PlannedGroup[], evaluatio
   const { timeMs } = evaluation;
   const isDue = isMoving(group, older) && !hasLanePerCluster(planned) ? group.isNew(evaluation) : group.isAhead(timeMs);
   return isEvaluation(planned, timeMs) && isDue && group.canContinue(evaluation) && !group.awaitsCluster(evaluation);
+}
+
+/**
+ * Checks whether a group's old version has yet to record ticks from before another group took one of its rules. After a
+ * restart, the new version could take those ticks over, and would record them without that rule.
+ */
+function owesResults({ planned, position }: GroupState, { planned: taker, recordsAfterMs }: GroupState): boolean {
+  if (position === undefined || recordsAfterMs === undefined || hasLanePerCluster(planned)) return false;
+  return hasRecordingRules(taker) && nextTick(planned, slowestOf(position)) <= recordsAfterMs;
 }
 
 function isMoving({ planned }: GroupState, older: readonly PlannedGroup[]): boolean {

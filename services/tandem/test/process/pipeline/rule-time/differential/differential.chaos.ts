@@ -41,6 +41,8 @@ const HARD_MOVE_SEEDS = [7006, 7024, 7080, 7106, 7131, 7215, 7223, 7251].map((se
 const HARD_SWITCH_SEEDS = [6132, 6183, 6237, 6241, 6330, 6684, 6704, 6871, 6889, 7079, 7417, 7436, 7606, 7743].map(
   (seed) => FIRST_SET_SEED + seed,
 );
+/** In this one a restart comes after a rule has begun in its new group, and before the old group has caught up. */
+const OWED_RESULTS_SEED = FIRST_SET_SEED + 50_001_018;
 const SEEDS = [
   ...HARD_SEEDS,
   ...SITE_SEEDS,
@@ -48,6 +50,7 @@ const SEEDS = [
   ...HARD_ROLLOUT_SEEDS,
   ...HARD_MOVE_SEEDS,
   ...HARD_SWITCH_SEEDS,
+  OWED_RESULTS_SEED,
   ...SET_SEEDS,
 ];
 
