@@ -8,6 +8,7 @@ import { testSeed } from '../random.ts';
 import { ROOT, run, say } from './command.ts';
 
 const WORLDS = 1000;
+const LOW_PRIORITY = 'nice -n 19 ';
 
 interface ReleaseCheck {
   readonly title: string;
@@ -45,20 +46,19 @@ const UPGRADES_STEP: ReleaseCheck = {
 
 /**
  * The real pairs and the installation never run together, because their scrapes time out on a busy machine. Beside
- * each of them, the check runs only steps that mostly wait or have a low priority. It runs the live queries alone,
- * because they measure delays.
+ * the installation, the check runs only steps that mostly wait or have a low priority. It runs the live queries
+ * alone, because they measure delays.
  */
 function longStages(seed: number): ReleaseCheck[][] {
   return [
     [
-      { title: 'Real pairs', command: 'npm run long -- --parallel=14' },
-      { title: 'Simulation', command: `nice -n 19 npm run simulate -- --runs=${WORLDS} --seed=${seed}` },
-    ],
-    [
       { title: 'One ordinary installation', command: 'npm run long -- installation' },
       { title: 'Slow and failing webhooks', command: 'npm run long -- alerts' },
-      seededStep('Properties', seed, seededFiles('*.test.ts'), 'nice -n 19 '),
+      { title: 'Simulation', command: `${LOW_PRIORITY}npm run simulate -- --runs=${WORLDS} --seed=${seed}` },
+      seededStep('Properties', seed, seededFiles('*.test.ts'), LOW_PRIORITY),
+      seededStep('Random rules', seed, 'differential.chaos.ts', LOW_PRIORITY),
     ],
+    [{ title: 'Real pairs', command: 'npm run long -- --parallel=14' }],
     [{ title: 'Live queries', command: 'npm run long -- live' }],
   ];
 }
@@ -72,10 +72,10 @@ function seededFiles(pattern: string): string {
 }
 
 function randomInputSteps(seed: number): ReleaseCheck[] {
-  const rules = 'slo.release.ts rule-order.chaos.ts differential.chaos.ts otlp/prometheus.release.ts';
+  const rules = 'slo.release.ts rule-order.chaos.ts otlp/prometheus.release.ts';
   return [
     seededStep('Random input beside the peers', seed, seededFiles('*.itest.ts')),
-    seededStep('Random rules and OTLP', seed, rules),
+    seededStep('Random objectives, rule orders and OTLP', seed, rules),
   ];
 }
 
@@ -97,8 +97,8 @@ function row({ title, ok, tally, minutes, command }: StepResult): string {
 const commit = execFileSync('git', ['describe', '--always', '--dirty'], { cwd: ROOT, encoding: 'utf8' }).trim();
 const seed = process.env['TANDEM_SEED'] === undefined ? 2 * randomInt(1, 50_000_000) : testSeed();
 /**
- * The check runs one stage after another, and the steps of a stage at the same time. It begins with real Prometheus
- * servers, because those steps fail most often, and you have to start the check again after a fix.
+ * The check runs one stage after another, and the steps of a stage at the same time. It begins with the steps that
+ * fail most often, because you have to start the check again after a fix.
  */
 const stages = [[BUILD_STEP], ...longStages(seed), [chaosStep(seed)], [UPGRADES_STEP], randomInputSteps(seed)];
 const results: StepResult[] = [];
