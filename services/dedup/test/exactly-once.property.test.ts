@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { describe, expect, test } from '@jest/globals';
 import { Excuses, testRuns } from '@tandem/testing';
-import { isWatermark, type Settings, settingsRecord } from '@tandem/records';
+import { isWatermark, type Settings, settingsRecord, unpairedKey } from '@tandem/records';
 import * as fc from 'fast-check';
 
 import type { DedupSettings } from '../src/index.ts';
@@ -24,10 +24,12 @@ import { ScriptedLeases } from './support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type StepOutcome } from './support/simulated-log.ts';
 
 const SERIES = ['s0', 's1', 's2'];
+const UNPAIRED_KEY = Buffer.from(unpairedKey('t', 0)).toString('latin1');
 /**
- * When an instance takes a partition over, it does not read the series of a cluster that dedup has forgotten. If that
- * cluster sends again, the new owner can write other fills and stale markers than the old one would have. The test accepts
- * that in this share of the replays. With the few replays of CI, that rounds down to none.
+ * When an instance takes a partition over, it does not read the series of a cluster that dedup has forgotten, nor the
+ * requests of a sender without a replica that has been silent for minutes. If either sends again, the new owner can
+ * write other records than the old one would have. The tests accept that in this share of the replays. With the few
+ * replays of CI, that rounds down to none.
  */
 const LAPSE_SHARE = 0.01;
 
@@ -177,7 +179,7 @@ async function runAgain(withCrashes: SimulatedStorage): Promise<SimulatedStorage
  * Returns a topic's records by key. It omits offsets, which depend on transaction boundaries, and the partition-wide
  * watermarks and the other headers that depend on takeovers (SPEC.md, M5).
  */
-function contents(storage: SimulatedStorage, topic: string): unknown {
+function contents(storage: SimulatedStorage, topic: string): Record<string, unknown[]> {
   const byKey: Record<string, unknown[]> = {};
   for (const { key, value, headers } of storage.records(topic)) {
     if (isWatermark(headers)) continue;
@@ -195,6 +197,30 @@ function contents(storage: SimulatedStorage, topic: string): unknown {
 
 function hasForgottenCluster(storage: SimulatedStorage): boolean {
   return storage.records(TOPICS.clusters).some(({ headers }) => headers['kind'] === 'forgotten');
+}
+
+/** Counts the replays of one test that differ in a way that `LAPSE_SHARE` allows. */
+class Lapses {
+  readonly numRuns = testRuns(80);
+  readonly #excuses = new Excuses();
+  #left = Math.floor(this.numRuns * LAPSE_SHARE);
+
+  excuse(withCrashes: SimulatedStorage, baseline: SimulatedStorage): boolean {
+    const got = contents(withCrashes, TOPICS.deduped);
+    const wanted = contents(baseline, TOPICS.deduped);
+    if (this.#left === 0 || isDeepStrictEqual(got, wanted)) return false;
+    const arePairsSame = isDeepStrictEqual({ ...got, [UNPAIRED_KEY]: [] }, { ...wanted, [UNPAIRED_KEY]: [] });
+    if (!arePairsSame && !hasForgottenCluster(withCrashes)) return false;
+    this.#left--;
+    this.#excuses.add(
+      `a replay that differs ${arePairsSame ? 'for a sender without a replica' : 'after a cluster was forgotten'}`,
+    );
+    return true;
+  }
+
+  print(): void {
+    this.#excuses.print(`${this.numRuns} replays`);
+  }
 }
 
 /** Returns the times that are later than all before them. */
@@ -231,24 +257,26 @@ describe('exactly once', () => {
   });
 
   test('outputs and elections are the same bytes regardless of batching and crashes', async () => {
+    const lapses = new Lapses();
     await fc.assert(
       fc.property(requests, batches, crashes, async (sent, sizes, crashPoints) => {
         const baseline = await run(sent, { batches: [1000], crashes: [] });
         const withCrashes = await run(sent, { batches: sizes, crashes: crashPoints });
-        for (const topic of [TOPICS.deduped, TOPICS.elections]) {
-          expect(contents(withCrashes, topic)).toEqual(contents(baseline, topic));
-        }
+        expect(contents(withCrashes, TOPICS.elections)).toEqual(contents(baseline, TOPICS.elections));
+        if (lapses.excuse(withCrashes, baseline)) return;
+        expect(contents(withCrashes, TOPICS.deduped)).toEqual(contents(baseline, TOPICS.deduped));
       }),
-      { numRuns: testRuns(80) },
+      { numRuns: lapses.numRuns },
     );
+    lapses.print();
   });
 
   test('the ledger has every sample once regardless of batching and crashes', async () => {
+    const lapses = new Lapses();
     await fc.assert(
       fc.property(requests, batches, crashes, async (sent, sizes, crashPoints) => {
         const baseline = await run(sent, { batches: [1000], crashes: [] });
         const withCrashes = await run(sent, { batches: sizes, crashes: crashPoints });
-        expect(await ledgerOf(withCrashes)).toEqual(await ledgerOf(baseline));
         const rows = await ledgerOf(withCrashes);
         const samples = sent.reduce((sum, request) => sum + request.samples.length, 0);
         expect(sumOf(rows, 'samples')).toBe(samples);
@@ -256,9 +284,12 @@ describe('exactly once', () => {
         expect(sumOf(rows, 'emitted')).toBe(out);
         const dropped = rows.flatMap((row) => Object.values(row.dropped)).reduce((sum, count) => sum + count, 0);
         expect(out - sumOf(rows, 'caughtUp') - sumOf(rows, 'filled') - sumOf(rows, 'markers') + dropped).toBe(samples);
+        if (lapses.excuse(withCrashes, baseline)) return;
+        expect(rows).toEqual(await ledgerOf(baseline));
       }),
-      { numRuns: testRuns(80), endOnFailure: true },
+      { numRuns: lapses.numRuns, endOnFailure: true },
     );
+    lapses.print();
   });
 
   test('a takeover holds nothing back for a repeat that came just before a leap in time', async () => {
@@ -296,38 +327,34 @@ describe('exactly once', () => {
       chunk: fc.integer({ min: 1, max: 30 }),
     });
     const someInstances = fc.array(instance, { minLength: 1, maxLength: 6 });
-    const numRuns = testRuns(80);
-    const excuses = new Excuses();
-    let lapsesLeft = Math.floor(numRuns * LAPSE_SHARE);
+    const lapses = new Lapses();
     await fc.assert(
       fc.property(requests, batches, someInstances, async (sent, sizes, instances) => {
         const withCrashes = await runConfigured(sent, sizes, instances);
         const baseline = await runAgain(withCrashes);
         expect(contents(withCrashes, TOPICS.elections)).toEqual(contents(baseline, TOPICS.elections));
-        const [got, wanted] = [withCrashes, baseline].map((storage) => contents(storage, TOPICS.deduped));
-        if (lapsesLeft > 0 && hasForgottenCluster(withCrashes) && !isDeepStrictEqual(got, wanted)) {
-          lapsesLeft--;
-          excuses.add('a replay that differs after a cluster was forgotten');
-          return;
-        }
-        expect(got).toEqual(wanted);
+        if (lapses.excuse(withCrashes, baseline)) return;
+        expect(contents(withCrashes, TOPICS.deduped)).toEqual(contents(baseline, TOPICS.deduped));
       }),
-      { numRuns },
+      { numRuns: lapses.numRuns },
     );
-    excuses.print(`${numRuns} replays`);
+    lapses.print();
   });
 
   test('passing out-of-order samples keeps the output deterministic and free of repeats', async () => {
     const settings: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
+    const lapses = new Lapses();
     await fc.assert(
       fc.property(requests, batches, crashes, async (sent, sizes, crashPoints) => {
         const baseline = await run(sent, { batches: [1000], crashes: [], settings });
         const withCrashes = await run(sent, { batches: sizes, crashes: crashPoints, settings });
-        expect(contents(withCrashes, TOPICS.deduped)).toEqual(contents(baseline, TOPICS.deduped));
         for (const samples of emittedByCluster(withCrashes).values())
           expect(new Set(samples).size).toBe(samples.length);
+        if (lapses.excuse(withCrashes, baseline)) return;
+        expect(contents(withCrashes, TOPICS.deduped)).toEqual(contents(baseline, TOPICS.deduped));
       }),
-      { numRuns: testRuns(80) },
+      { numRuns: lapses.numRuns },
     );
+    lapses.print();
   });
 });

@@ -37,6 +37,11 @@ export class CatchingSenders {
     return mayOvertake(sender, request.nowMs);
   }
 
+  /** Checks whether a sender's last two requests are known and close, so that its next pause can be judged. */
+  knowsPace(sender: string): boolean {
+    return (this.#byName.get(sender)?.pauseMs ?? Infinity) <= OVERTAKEN_MS;
+  }
+
   /** Returns a sender's newest sample (Unix ms), or ∞ if it is unknown. */
   reachedMs(sender: string): number {
     return this.#byName.get(sender)?.reachedMs ?? Infinity;

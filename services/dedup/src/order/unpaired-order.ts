@@ -129,10 +129,16 @@ export class UnpairedOrder {
     // A sender that was catching up at that time has paused, or has gained on its backlog, within one more wait.
     const earlierFrom = recent.length === 0 ? recentFrom : await offsetAt(this.#skimming, sinceMs - OVERTAKEN_MS);
     const keys = new Set<string>();
-    for (const request of [...(await this.#requestsIn(earlierFrom, recentFrom)), ...recent]) {
+    const hear = (request: RecalledRequest): void => {
       const mayOvertake = this.#senders.hear(request.sender, request) || request.isUnordered;
       const isLate = request.receivedAtMs - request.newestMs > BATCHES_MS;
       if (mayOvertake || isLate) keys.add(request.key);
+    };
+    for (const request of await this.#requestsIn(earlierFrom, recentFrom)) hear(request);
+    for (const request of recent) {
+      // The last owner may have held this request for a pause that began before the requests that are read here.
+      if (!this.#senders.knowsPace(request.sender)) keys.add(request.key);
+      hear(request);
     }
     const from = keys.size === 0 ? until : recentFrom;
     const samples = new BodySamples();

@@ -278,6 +278,15 @@ describe('without a replica', () => {
     expect(emitted(await run([...steady, push(90, ['x', 90])], { seconds: 10 }))).toContain('x@90');
   });
 
+  test.each([60, 150, 165, 200, 400])(
+    'a takeover keeps a fresh sample that waits after a pause of %i s',
+    async (pause) => {
+      const requests = [...steady, push(30 + pause, ['x', 30 + pause])];
+      const storage = await run(requests, { instances: 2, seconds: 20 });
+      expect(timesOf(emitted(storage), 'x')).toEqual([0, 15, 30, 30 + pause]);
+    },
+  );
+
   test('a late request that follows it shows that more are to come', async () => {
     const scrape = (at: number, time: number): TestRequest => push(at, ['up', time], ['x', time]);
     const requests = [
