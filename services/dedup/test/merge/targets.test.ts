@@ -169,6 +169,31 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
     expect(answers(output)).toEqual([`${name} a, ${name} a`, `${name} b, ${name} b`]);
   });
 
+  test.each([
+    ['ends at once', { 160: 'xy' }],
+    ['ends at once, beside a series that comes back', { 160: 'xy', 175: 'xw' }],
+    ['goes on', { 160: 'xy', 175: 'xy', 190: 'xy' }],
+  ])(
+    'an election adds nothing to the last result of the old replica if a series of the new one %s',
+    async (_, pods) => {
+      const podsAt = (at: number): string => new Map(Object.entries(pods)).get(String(at)) ?? 'xz';
+      const top = (names: string): Shown => Object.fromEntries(Array.from(names, (pod) => [`top:load@${pod}`, 1]));
+      // Replicas evaluate a group at the same moment.
+      const earlier = (request: Request): Request => ({
+        ...request,
+        at: request.at - 6.5,
+        points: request.points.map(([name, at, value]): Point => [name, at - 6.9, value]),
+      });
+      const a = without(
+        scraped('a', () => top('xz'), { of: '' }),
+        160,
+        END,
+      );
+      const output = await run(a, scraped('b', (at) => top(podsAt(at)), { of: '' }).map(earlier));
+      expect(answers(output)).toEqual(['top:load a, top:load a', 'top:load b, top:load b']);
+    },
+  );
+
   test('the markers of a standby end nothing while the data of their scrape is still in another queue', async () => {
     const a = scraped('a', () => ({ x: 1, y: 1, z: 1 }));
     const b = scraped('b', (at) => ({ [at < 150 ? 'x' : 'w']: 1, y: 1, z: 1 }));

@@ -9,7 +9,7 @@ import type { Emitted } from '../output-view.ts';
 import type { Cohort, Scrape } from '../sent/cohorts.ts';
 import type { Listed } from '../sent/listed.ts';
 import type { Piece } from '../sent/piece.ts';
-import { electedHeldFromMs, heldFromMs, isOwed, progressOf } from '../situation.ts';
+import { heldFromMs, isOwed, progressOf } from '../situation.ts';
 import { RECENT_MS, REMOVAL_INTERVALS } from '../waits.ts';
 import { CohortWriter, type Session } from '../write/cohort-writer.ts';
 import { reportMove } from '../write/move-report.ts';
@@ -395,10 +395,7 @@ export class CohortDecision {
 
   /** Returns the log time from which the source's samples may be the rest of scrapes that are in the output. */
   #restFromMs(): number {
-    const { situation } = this.#session.moment.view;
     const { source, lastMs, intervalMs } = this.#emitted;
-    // The first samples of a series can have waited while the others went on.
-    if (source === situation.elected) return electedHeldFromMs(situation);
     const arrivedMs = this.#cohort.copies.get(source)?.find(({ timeMs }) => timeMs === lastMs)?.arrivedMs ?? Infinity;
     return arrivedMs - (intervalMs || 0) / 2;
   }
