@@ -93,6 +93,18 @@ export function isUncertainEnd(
   return isEnd && isNew && isTrouble;
 }
 
+/**
+ * Reports whether a notification is about an alert that has ended and begun again since the last one. Alertmanager
+ * pages twice for that too. Tandem leaves out the end between the two if it could not hear the alert's sender.
+ */
+export function isNewEpisode({ delivery, before }: Duplicate): boolean {
+  const earlier = before.at(-1)?.notification.alerts ?? [];
+  return delivery.notification.alerts.some(
+    ({ fingerprint, resolved, startsAtMs }) =>
+      !resolved && earlier.some((alert) => alert.fingerprint === fingerprint && alert.endsAtMs < startsAtMs),
+  );
+}
+
 function endsOf(notification: Notification | undefined): ReadonlySet<string> {
   const over = notification?.alerts.filter(({ resolved }) => resolved) ?? [];
   return new Set(over.map(({ labels, endsAtMs }) => `${alertHash(labels)} ${endsAtMs}`));

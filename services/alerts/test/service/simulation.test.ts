@@ -2,12 +2,20 @@ import { describe, expect, it } from '@jest/globals';
 import { testSeed } from '@tandem/testing';
 import * as fc from 'fast-check';
 
-import { duplicates, isRecordedLate, isUncertainEnd, lateFor, sentFailOpen, unresolved } from './invariants.ts';
+import {
+  duplicates,
+  isNewEpisode,
+  isRecordedLate,
+  isUncertainEnd,
+  lateFor,
+  sentFailOpen,
+  unresolved,
+} from './invariants.ts';
 import { play, type Played, type Scenario, world } from './scenarios.ts';
 import type { Process } from './simulated-cluster.ts';
 
 /** These seeds always run. Try others too when you change the service. */
-const SEEDS = [-1061833557, 5, 20 + testSeed()] as const;
+const SEEDS = [-1061833557, 5, 14_777_330, 20 + testSeed()] as const;
 const WORLDS_PER_SEED = 20;
 
 /** Returns an instance's final state, which must be the same for all. */
@@ -27,7 +35,7 @@ function violations(setting: Scenario, played: Played): object {
   const { world: stage, alive } = played;
   const unexcused = duplicates(stage.deliveries).filter((double) => {
     const { delivery, before } = double;
-    if (sentFailOpen(stage, delivery) || isUncertainEnd(stage, setting, double)) return false;
+    if (sentFailOpen(stage, delivery) || isUncertainEnd(stage, setting, double) || isNewEpisode(double)) return false;
     return !before.some((one) => sentFailOpen(stage, one) || isRecordedLate(stage, setting, one, delivery.endedMs));
   });
   return {
