@@ -94,12 +94,12 @@ export class AlertTable {
     const before = this.get(fingerprint);
     const logged = this.#logged.get(fingerprint);
     const hasWaited = appendedAtMs - record.updatedAtMs > PROMPT_MS;
-    if (logged !== undefined && hasWaited && this.#isOvertaken(fingerprint, record, appendedAtMs)) {
-      return { alert: before ?? logged, isComplete: isSameState(logged, record) };
-    }
-    const alert = mergeAppended(logged, record, appendedAtMs);
+    const isOvertaken = logged !== undefined && hasWaited && this.#isOvertaken(fingerprint, record, appendedAtMs);
+    const alert = isOvertaken
+      ? mergeOvertaken(logged, record, appendedAtMs)
+      : mergeAppended(logged, record, appendedAtMs);
     this.#logged.set(fingerprint, alert);
-    this.#postedAtMs.set(fingerprint, record.updatedAtMs);
+    if (!isOvertaken) this.#postedAtMs.set(fingerprint, record.updatedAtMs);
     this.#updatePending(fingerprint, alert, appendedAtMs);
     const after = this.get(fingerprint) ?? alert;
     this.#reindex(fingerprint, before, after);
@@ -144,7 +144,7 @@ export class AlertTable {
     const pending = this.#pending.get(fingerprint);
     if (pending === undefined) return;
     const ahead = this.#isOvertaken(fingerprint, pending, appendedAtMs)
-      ? mergeAppended(pending, logged, appendedAtMs)
+      ? mergeOvertaken(logged, pending, appendedAtMs)
       : mergeAppended(logged, pending, appendedAtMs);
     if (isSameState(logged, ahead)) this.#pending.delete(fingerprint);
     else this.#pending.set(fingerprint, ahead);
@@ -173,6 +173,12 @@ function mergeAppended(existing: Alert | undefined, alert: Alert, appendedAtMs: 
     !isResolved(existing, appendedAtMs) &&
     (existing.updatedAtMs > alert.updatedAtMs || !existing.timeout);
   return isOutdated ? existing : mergeReusingStrings(existing, alert, appendedAtMs);
+}
+
+/** Merges a post that is earlier than the one in the log, in the order in which the two were posted. */
+function mergeOvertaken(logged: Alert, earlier: Alert, appendedAtMs: number): Alert {
+  const merged = mergeAppended(earlier, logged, appendedAtMs);
+  return isSameState(merged, logged) ? logged : merged;
 }
 
 /** Merges a repeated alert and reuses its unchanged strings, since usually only the timestamps differ. */

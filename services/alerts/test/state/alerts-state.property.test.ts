@@ -228,6 +228,13 @@ function posted({ name, n, lengthMs }: Extract<Step, { kind: 'post' }>, nowMs: n
 }
 
 const steps = fc.array(step, { minLength: 1, maxLength: 80 });
+/** Two instances take one alert at once, one with an end and one without. */
+const TWO_KINDS_OF_POST: Step[] = [
+  { kind: 'post', to: 1, name: 'Yy', n: '1', lengthMs: 9000 },
+  { kind: 'post', to: 0, name: 'Yy', n: '1', lengthMs: undefined },
+  { kind: 'wait', ms: 4000 },
+  { kind: 'settle', by: 0 },
+];
 const instances = fc.integer({ min: 1, max: 5 });
 
 describe('with arbitrary posts and read delays', () => {
@@ -240,7 +247,7 @@ describe('with arbitrary posts and read delays', () => {
         const [first, ...others] = play.readers;
         for (const other of others) expect(other.known()).toEqual(first?.known());
       }),
-      { numRuns: testRuns(500) },
+      { numRuns: testRuns(500), examples: [[3, true, TWO_KINDS_OF_POST]] },
     );
   });
 
