@@ -56,14 +56,16 @@ export function judgeFailover(run: Run): Failover {
     const ageOf = (answers: Answers, way: Way): number => world.clock(answers.atMs) - lowestOf(answers[way]);
     // Prometheus 2 and 3 spell `le` differently, so dedup uses the standby's histograms only once it has elected it.
     // `rate` needs two samples, and a minute has only one if the newest is over 45 s old. For that pair, the judge
-    // accepts an empty rate while the plain way's is empty too. It also lets Tandem's newest sample get as old as the
-    // plain way's gets in the same failover.
+    // accepts an empty rate while the plain way's is empty too, and for the slack of Tandem's longer path after that. It
+    // also lets Tandem's newest sample get as old as the plain way's gets in the same failover.
     const isMixed = cluster === UPGRADE.name;
     const limit = isMixed ? MAX_MIXED_AGE_SECONDS : MAX_AGE_SECONDS;
     const plainAge = isMixed ? Math.max(...during(APP_CLOCK).map((answers) => ageOf(answers, 'plain'))) : 0;
     check(APP_CLOCK, `is over ${limit} s old`, (answers) => ageOf(answers, 'tandem') > Math.max(limit, plainAge));
-    check(rate, 'is empty', ({ tandem, plain }) => isEmpty(tandem) && !(isMixed && isEmpty(plain)));
-    const emptyInBoth = during(rate).filter(({ tandem, plain }) => isEmpty(tandem) && isEmpty(plain));
+    const wasEmptyInPlain = ({ atMs }: Answers): boolean =>
+      during(rate).some((other) => other.atMs <= atMs && other.atMs >= atMs - plan.slackMs && isEmpty(other.plain));
+    check(rate, 'is empty', (answers) => isEmpty(answers.tandem) && !(isMixed && wasEmptyInPlain(answers)));
+    const emptyInBoth = during(rate).filter((answers) => isEmpty(answers.tandem) && wasEmptyInPlain(answers));
     if (isMixed) excuses.add('a rate of the mixed pair that is empty in both stores', emptyInBoth.length);
     const worstOf = (way: Way): Worst => {
       const rates = during(rate).map((answers) => lowestOf(answers[way]));
