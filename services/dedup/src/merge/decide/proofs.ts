@@ -3,7 +3,7 @@ import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 
 import { JITTER, shortestStepMs, USUAL_SPREAD } from '../evidence/pace.ts';
 import type { Copies, Scrape } from '../sent/cohorts.ts';
-import { dueMs, electedClockMs } from '../situation.ts';
+import { dueMs, electedClockMs, progressOf } from '../situation.ts';
 import { REMOVAL_INTERVALS } from '../waits.ts';
 import type { Facts, Offer } from './offers.ts';
 
@@ -19,8 +19,11 @@ function isProven(facts: Facts, offer: Offer): boolean {
     if (signs.report === 'failing' && !signs.isAway) return hasTwoInside(facts, offer);
     // One sample does not show when the elected replica's next is due, and two scrapes may share the standby's series.
     if (!signs.showsInterval) return false;
-    if (signs.isAway && signs.report !== 'removed') return situation.clockMs > seenMs + intervalMs;
-    const isOverdue = electedClockMs(situation) > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
+    const overdueMs = dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
+    // That a replica is away says nothing about a cohort that it had dropped before, perhaps for another version.
+    const hadDropped = (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) > overdueMs;
+    if (signs.isAway && signs.report !== 'removed' && !hadDropped) return situation.clockMs > seenMs + intervalMs;
+    const isOverdue = electedClockMs(situation) > overdueMs;
     return (
       intervalMs > 0 &&
       isOverdue &&
