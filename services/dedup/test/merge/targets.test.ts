@@ -196,16 +196,18 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
 
   test('the death of a replica adds nothing to a target that it had renamed minutes before without ending it', async () => {
     const target = (replica: string, name: string, from: number, until: number): Request[] =>
-      scrapes(replica, `up@${name}`, { every: 15, from, until });
+      scrapes(replica, `cores@${name}`, { every: 15, from, until }).map((request) => ({
+        ...request,
+        points: [...request.points, ...request.points.map(([, at]): Point => [`up@${name}`, at, 1])],
+      }));
     const output = await run(
       target('a', 'old', 7, 218),
-      target('a', 'new', 239, 345),
+      target('a', 'new', 244, 350),
+      target('a', 'only-on-a', 245, 350),
       target('b', 'old', 10, 296),
       target('b', 'new', 302, 450),
-      scrapes('a', 'busy', { every: 5, from: 0, until: 348 }),
-      scrapes('b', 'busy', { every: 5, from: 2, until: 450 }),
     );
-    expect(valuesOf(output.get('up@old')).at(-1)).toBeLessThan(232);
+    expect(valuesOf(output.get('cores@old')).at(-1)).toBe(217);
   });
 
   test('the markers of a standby end nothing while the data of their scrape is still in another queue', async () => {
