@@ -17,8 +17,10 @@ const RARE_SEEDS = [8193, 9044, 9047, 10_317, 10_398, 11_098];
 const GAPLESS_SEEDS = new Set([...RARE_SEEDS, 1000, 1001, 1002, 1003]);
 /** With this seed a series comes to count as new while its stale marker waits. */
 const FORGOTTEN_SEED = 11_259;
+/** With this seed the standby is elected when the replicas have had a rule's result at different times. */
+const DISAGREEING_SEED = 80_491_284_014;
 const NEW_SEEDS = Array.from({ length: testRuns(4) }, (_, n) => 1000 * testSeed() + n);
-const SEEDS = [...new Set([...GAPLESS_SEEDS, FORGOTTEN_SEED, ...NEW_SEEDS])];
+const SEEDS = [...new Set([...GAPLESS_SEEDS, FORGOTTEN_SEED, DISAGREEING_SEED, ...NEW_SEEDS])];
 
 /** Returns a pair, and the time from which its elected replica misses two scrapes of each target, if it does. */
 function storyOf(random: Random, every: number): { readonly pair: Pair; readonly missesAt: number | undefined } {
@@ -70,8 +72,10 @@ test.each(SEEDS)('what both replicas have scraped during a long outage is stored
     if (isBesideFill) excuses.add('a first sample of a series beside a fill', lost.length);
     else if (!GAPLESS_SEEDS.has(seed)) excuses.add('a sample that a plain tracker lacks too', lost.length);
     else findings.push(`${series} lacks ${lost.length} samples from ${lost[0]} s to ${lost.at(-1)} s`);
+    // The replicas can have a rule's result at different times, and the store gets it from one and then from the other.
+    const scrapes = Math.max(theirs.length, times.length + theirs.filter((at) => !isNear(times, at)).length);
     // Each change of replica can bring the next sample forward by half an interval.
-    if (output.length > 1.1 * Math.max(times.length, theirs.length) + 3) findings.push(`${series} is doubled`);
+    if (output.length > 1.1 * scrapes + 3) findings.push(`${series} is doubled`);
     if (output.some((at, n) => at <= (output[n - 1] ?? -Infinity))) findings.push(`${series} is out of order`);
   }
   expect(findings).toEqual([]);
