@@ -99,13 +99,14 @@ export class EvaluationBacklog {
   /** Ends a catch-up once the evaluations go on without gaining on the clock. */
   tick(nowMs: number): void {
     if (this.#window === undefined || isOverdue(this.#newest, nowMs)) return;
-    const { timeMs, intervalMs } = this.#newest;
+    const { timeMs, appendedAtMs, intervalMs } = this.#newest;
     const elapsedMs = nowMs - this.#window.startMs;
     // Evaluations that stand still have not shown their pace yet.
     const wantedMs = timeMs > this.#window.timeMs ? Math.max(intervalMs / 2, WINDOW_MS.min) : Infinity;
     if (elapsedMs < Math.min(wantedMs, WINDOW_MS.max)) return;
-    const isGaining = timeMs - this.#window.timeMs > elapsedMs * CATCH_UP_SPEED;
-    this.#window = isGaining ? { startMs: nowMs, timeMs } : undefined;
+    // The speed is taken from one result to another, because the next burst may be just about to come.
+    const isGaining = timeMs - this.#window.timeMs > (appendedAtMs - this.#window.startMs) * CATCH_UP_SPEED;
+    this.#window = isGaining ? { startMs: appendedAtMs, timeMs } : undefined;
     if (!isGaining) this.#lagBy(delayOf(this.#newest));
   }
 

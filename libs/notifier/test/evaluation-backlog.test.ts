@@ -19,6 +19,7 @@ function isCatchingUpAfter(gaps: readonly number[]): boolean {
 test.each([
   ['a second outage does not end a catch-up', [600, 1, 1, 600], true],
   ['nor do pauses between which it gains', [600, 45, 1, 1, 45, 1, 1, 45], true],
+  ['nor does a short wait for the next burst', [240, 9, 7], true],
   ['evaluations that lose time from pause to pause are not catching up', [120, 45, 45], false],
   ['and stay that way', [120, 45, 45, 45, 45, 45], false],
   ['however slow they are', [120, 120, 120], false],
