@@ -121,11 +121,9 @@ export class LmdbFile {
     if (rows === 0 && description.readBigInt64LE(TABLE.root) === -1n) return;
     const root = readNumber(description, TABLE.root);
     let count = 0;
-    for (const node of this.#walk(root, {}, MAX_DEPTH, belongs)) {
-      count = node === undefined ? Number.NaN : count + 1;
-      yield node;
-    }
-    if (count === rows || Number.isNaN(count)) return;
+    for (const node of this.#walk(root, {}, MAX_DEPTH, belongs)) count = node === undefined ? Number.NaN : count + 1;
+    if (count === rows || Number.isNaN(count)) return yield* this.#walk(root, {}, MAX_DEPTH, belongs);
+    // A damaged pointer can lead to the sound pages of an earlier commit, which lack rows anywhere.
     this.#note(root);
     yield undefined;
   }

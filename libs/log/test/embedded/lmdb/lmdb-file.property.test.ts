@@ -173,7 +173,8 @@ describe('a damaged file', () => {
         expect(wrong).toBeLessThanOrEqual(1);
         expect(missing).toBeLessThanOrEqual(isDamaged ? 10 : 0);
       }),
-      { numRuns: testRuns(150) },
+      // The example turns the table's root into that of an earlier commit.
+      { numRuns: testRuns(150), examples: [[488_809_089, 4088, 2]] },
     );
   });
 
