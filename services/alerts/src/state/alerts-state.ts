@@ -169,9 +169,14 @@ export class AlertsState {
     const groups = this.#grouping?.groups;
     if (groups === undefined) return;
     this.openings.forgetEnded(nowMs - ENDED_MS);
-    for (const id of this.openings.ids()) if (groups.get(id) === undefined) this.outbox.groupEnded(id);
+    // A group whose opening has just been read may yet get the alerts that have ended since, and owe their resolution.
+    let settledMs = nowMs;
+    for (const id of this.openings.ids()) {
+      if (this.#remoteGroups.has(id)) settledMs = Math.min(settledMs, (this.openings.get(id)?.openedAtMs ?? nowMs) - 1);
+      else if (groups.get(id) === undefined) this.outbox.groupEnded(id);
+    }
     for (const [fingerprint, alert] of this.alerts.entries()) {
-      const isOver = isResolved(alert, isEndedBySender(alert) ? nowMs - REPEATED_MS : nowMs);
+      const isOver = isResolved(alert, Math.min(settledMs, isEndedBySender(alert) ? nowMs - REPEATED_MS : nowMs));
       if (isOver && !groups.holds(alert, fingerprint)) this.outbox.forgotten(fingerprint);
     }
   }

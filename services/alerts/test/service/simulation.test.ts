@@ -15,7 +15,7 @@ import { play, type Played, type Scenario, world } from './scenarios.ts';
 import type { Process } from './simulated-cluster.ts';
 
 /** These seeds always run. Try others too when you change the service. */
-const SEEDS = [-1061833557, 5, 14_777_330, 20 + testSeed()] as const;
+const SEEDS = [-1061833557, 5, 14_777_330, 46_564_738, 20 + testSeed()] as const;
 const WORLDS_PER_SEED = 20;
 
 /** Returns an instance's final state, which must be the same for all. */
