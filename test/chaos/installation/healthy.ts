@@ -52,11 +52,16 @@ export function compareHealthyPhase(run: Seen, excuses: Excuses): HealthyPhase {
           continue;
         }
         const difference = { series, onlyIn, sample };
+        // At the start, the guests of either replica can arrive before the cluster that they name has an election.
+        const isFirstOfGuest =
+          sample === samples[0] && sender !== undefined && named !== undefined && named.name !== sender.name;
         const mayDiffer =
-          isGuest || hiccups.some(({ fromMs, toMs }) => sample.arrivedAtMs >= fromMs && sample.arrivedAtMs <= toMs);
+          isGuest ||
+          isFirstOfGuest ||
+          hiccups.some(({ fromMs, toMs }) => sample.arrivedAtMs >= fromMs && sample.arrivedAtMs <= toMs);
         const isExcused = mayDiffer && sender?.standby !== undefined && isDueToStandby(run, difference, sender.standby);
         if (!isExcused) differences.push(difference);
-        else if (isGuest) excuses.add("a sample of a guest's other replica");
+        else if (isGuest || isFirstOfGuest) excuses.add("a sample of a guest's other replica");
         else excuses.add('a sample in which the stores differ because a standby stood in for a slow sender');
         if (onlyIn === 'plain' && isExcused) excused++;
         else if (onlyIn === 'plain') compared++;
