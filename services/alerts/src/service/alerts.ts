@@ -246,7 +246,8 @@ class Alerts implements AlertsService {
   async #collectAlerts(): Promise<void> {
     const { state, writer } = this.#stores;
     if (!this.#isLoaded || !this.#isFirst()) return;
-    state.collect(this.clock.now());
+    const changes = state.collect(this.clock.now());
+    this.#dispatcher?.updateTimers(changes);
     await writer.flush();
   }
 

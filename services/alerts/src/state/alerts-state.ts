@@ -161,14 +161,25 @@ export class AlertsState {
     });
     const remoteGroups = new Set<string>();
     forEachDue(this.#remoteGroups, nowMs, (id) => remoteGroups.add(id));
-    return remoteGroups.size > 0 ? this.#restoreResolved(remoteGroups, nowMs) : [];
+    for (const id of remoteGroups) this.#remoteGroups.delete(id);
+    // The opening was read only after its alerts. The instance that saw them fire may have died before it resolved them.
+    const hasEndedSince = ({ id }: GroupRef, { endsAtMs }: Alert): boolean =>
+      remoteGroups.has(id) && endsAtMs >= (this.openings.get(id)?.openedAtMs ?? Infinity);
+    return remoteGroups.size > 0 ? this.#restoreResolved(hasEndedSince, nowMs) : [];
   }
 
-  /** Queues tombstones for orphaned groups and for resolved alerts that have left all their groups. */
-  collect(nowMs: number): void {
-    const groups = this.#grouping?.groups;
-    if (groups === undefined) return;
+  /**
+   * Queues tombstones for orphaned groups and for resolved alerts that have left all their groups. It takes up a group
+   * instead if a peer has told its receiver of an alert after that had left it here.
+   */
+  collect(nowMs: number): readonly TimerChange[] {
+    if (this.#grouping === undefined) return [];
+    const { groups, showsFiring } = this.#grouping;
     this.openings.forgetEnded(nowMs - ENDED_MS);
+    const orphans = new Set([...this.openings.ids()].filter((id) => groups.get(id) === undefined));
+    const isOwed = (group: GroupRef, alert: Alert): boolean =>
+      orphans.has(group.id) && showsFiring?.(group, alert) === true;
+    const changes = orphans.size > 0 ? this.#restoreResolved(isOwed, nowMs) : [];
     // A group whose opening has just been read may yet get the alerts that have ended since, and owe their resolution.
     let settledMs = nowMs;
     for (const id of this.openings.ids()) {
@@ -179,6 +190,7 @@ export class AlertsState {
       const isOver = isResolved(alert, Math.min(settledMs, isEndedBySender(alert) ? nowMs - REPEATED_MS : nowMs));
       if (isOver && !groups.holds(alert, fingerprint)) this.outbox.forgotten(fingerprint);
     }
+    return changes;
   }
 
   /** Queues tombstones for those of some alerts that have resolved and left all their groups, however recently. */
@@ -287,22 +299,14 @@ export class AlertsState {
     return this.#opened(restored, atMs);
   }
 
-  /**
-   * Adds resolved alerts to groups whose opening was read only after them. The instance that saw them fire may have
-   * died before sending the resolved notification.
-   */
-  #restoreResolved(ids: ReadonlySet<string>, nowMs: number): readonly TimerChange[] {
+  /** Adds resolved alerts to the groups that await them. */
+  #restoreResolved(awaits: (group: GroupRef, alert: Alert) => boolean, nowMs: number): readonly TimerChange[] {
     const grouping = this.#grouping;
     if (grouping === undefined) return [];
     const changes: TimerChange[] = [];
-    for (const id of ids) this.#remoteGroups.delete(id);
     for (const [fingerprint, alert] of this.alerts.entries()) {
       if (!isResolved(alert, nowMs)) continue;
-      const opened = grouping.groups.restore(
-        alert,
-        fingerprint,
-        ({ id }) => ids.has(id) && alert.endsAtMs >= (this.openings.get(id)?.openedAtMs ?? Infinity),
-      );
+      const opened = grouping.groups.restore(alert, fingerprint, (group) => awaits(group, alert));
       changes.push(...this.#opened(opened, nowMs));
     }
     return changes;

@@ -54,6 +54,11 @@ export function isRecordedLate(stage: SimulatedCluster, setting: Scenario, one: 
   return diedUnrecorded(stage, setting, one) || outageIn(setting, one, untilMs) !== undefined;
 }
 
+/** Reports whether a delivery's sender had lost the log, and died before it could record or report the delivery. */
+export function leftNoTrace(stage: SimulatedCluster, setting: Scenario, one: Delivery): boolean {
+  return diedUnrecorded(stage, setting, one) && outageIn(setting, one, one.endedMs + RECORD_MS) !== undefined;
+}
+
 /** If an instance dies between sending and recording, no other instance can know about the notification. */
 function diedUnrecorded({ deaths }: SimulatedCluster, setting: Scenario, one: Delivery): boolean {
   const outage = outageIn(setting, one, one.endedMs + RECORD_MS);
@@ -116,10 +121,8 @@ function endsOf(notification: Notification | undefined): ReadonlySet<string> {
  */
 export function unresolved(stage: SimulatedCluster, setting: Scenario): readonly string[] {
   const last = new Map(inOrder(stage.deliveries).map((one) => [one.key, one]));
-  const isUnknowable = (one: Delivery): boolean =>
-    diedUnrecorded(stage, setting, one) && outageIn(setting, one, one.endedMs + RECORD_MS) !== undefined;
   return [...last.values()]
-    .filter((one) => one.notification.alerts.some(({ resolved }) => !resolved) && !isUnknowable(one))
+    .filter((one) => one.notification.alerts.some(({ resolved }) => !resolved) && !leftNoTrace(stage, setting, one))
     .map(({ key }) => key);
 }
 

@@ -8,6 +8,7 @@ import {
   isRecordedLate,
   isUncertainEnd,
   lateFor,
+  leftNoTrace,
   sentFailOpen,
   unresolved,
 } from './invariants.ts';
@@ -36,6 +37,7 @@ function violations(setting: Scenario, played: Played): object {
   const unexcused = duplicates(stage.deliveries).filter((double) => {
     const { delivery, before } = double;
     if (sentFailOpen(stage, delivery) || isUncertainEnd(stage, setting, double) || isNewEpisode(double)) return false;
+    if (leftNoTrace(stage, setting, delivery)) return false;
     return !before.some((one) => sentFailOpen(stage, one) || isRecordedLate(stage, setting, one, delivery.endedMs));
   });
   return {
@@ -69,4 +71,27 @@ describe('the full service under random instance, log and receiver faults', () =
       expect(seen.calm).toBeGreaterThan(0);
     },
   );
+});
+
+it('resolves an alert that its owner has paged after a peer had seen it end', async () => {
+  const setting: Scenario = {
+    instances: [
+      { killedAtMs: 9050, backAfterMs: 1000, latencyMs: 1, skewMs: 200, outage: { fromMs: 6899, forMs: 2975 } },
+      { killedAtMs: 44882, backAfterMs: 112, latencyMs: 20, skewMs: -3000, outage: { fromMs: 47294, forMs: 19407 } },
+    ],
+    mode: 'owners',
+    fails: { fromMs: 52884, forMs: 14786 },
+    answerMs: 4000,
+    posts: [
+      { to: 2, name: 'X', n: '2', atMs: 12942, lengthMs: 24374 },
+      { to: 3, name: 'X', n: '1', atMs: 16369, lengthMs: 110000 },
+      { to: 2, name: 'X', n: '2', atMs: 26008, lengthMs: 28917 },
+      { to: 1, name: 'X', n: '1', atMs: 37431, lengthMs: 110000 },
+      { to: 2, name: 'Y', n: '1', atMs: 56284, lengthMs: 13616 },
+      { to: 3, name: 'X', n: '2', atMs: 18118, lengthMs: 36590 },
+    ],
+  };
+  const played = await play(setting);
+  expect(unresolved(played.world, setting)).toEqual([]);
+  for (const one of played.alive) one.kill();
 });
