@@ -24,3 +24,12 @@ export class Excuses {
     output.write(`excused in ${judge}: ${this.#counts.size === 0 ? 'nothing' : this.lines.join('; ')}\n`);
   }
 }
+
+/**
+ * Returns how many of some random runs may lapse if a share of all runs may. A sample often has more than its share, so
+ * this adds two standard deviations. Runs that are too few to expect a lapse, as in CI, may have none.
+ */
+export function mostLapses(share: number, runs: number): number {
+  const expected = share * runs;
+  return expected < 1 ? 0 : Math.floor(expected + 2 * Math.sqrt(expected));
+}

@@ -14,7 +14,7 @@ export { TcpBalancer } from './launch/tcp-balancer.ts';
 export { projectVolume } from './launch/projected-volume.ts';
 export { memoryDir, tempDir, type TempDir } from './launch/temp-dir.ts';
 export { delay, WAIT_TIMEOUT_MS, settlesWithin, until, type UntilOptions, untilPasses } from './until.ts';
-export { Excuses } from './excuses.ts';
+export { Excuses, mostLapses } from './excuses.ts';
 export { floorText, type FloorViolation, judgeFloor } from './floor/judge-floor.ts';
 export { type Delivered, intervalOf, type PairRun, type SeriesRun } from './floor/run.ts';
 export { describeMachine, type Machine, machineText } from './machine.ts';

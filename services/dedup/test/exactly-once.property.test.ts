@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { describe, expect, test } from '@jest/globals';
-import { Excuses, testRuns } from '@tandem/testing';
+import { Excuses, mostLapses, testRuns } from '@tandem/testing';
 import { isWatermark, type Settings, settingsRecord } from '@tandem/records';
 import * as fc from 'fast-check';
 
@@ -197,7 +197,7 @@ function contents(storage: SimulatedStorage, topic: string): Record<string, unkn
 class Lapses {
   readonly numRuns = testRuns(80);
   readonly #excuses = new Excuses();
-  #left = Math.floor(this.numRuns * LAPSE_SHARE);
+  #left = mostLapses(LAPSE_SHARE, this.numRuns);
 
   excuse(withCrashes: SimulatedStorage, baseline: SimulatedStorage): boolean {
     const isSame = isDeepStrictEqual(contents(withCrashes, TOPICS.deduped), contents(baseline, TOPICS.deduped));

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { Excuses, Random, testRuns, testSeed } from '@tandem/testing';
+import { Excuses, mostLapses, Random, testRuns, testSeed } from '@tandem/testing';
 
 import { play, type Stored } from '../play/play.ts';
 import type { Loop } from '../play/senders.ts';
@@ -48,7 +48,7 @@ describe('a new healthy pair', () => {
 
   test('nearly always has it there at once', () => {
     excuses.add('a pair with a sample that is late within the floor', late.length);
-    expect(late.slice(Math.floor(LATE_SHARE * SEEDS.length))).toEqual([]);
+    expect(late.slice(mostLapses(LATE_SHARE, SEEDS.length))).toEqual([]);
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { electionRecord, rejectRecord } from '@tandem/records';
 import { decode, decompress } from '@tandem/remote-write';
-import { Excuses, Random, testRuns, testSeed } from '@tandem/testing';
+import { Excuses, mostLapses, Random, testRuns, testSeed } from '@tandem/testing';
 
 import type { DedupSettings } from '../../src/index.ts';
 import {
@@ -194,7 +194,7 @@ describe('a sender whose requests overtake each other', () => {
     const excuses = new Excuses();
     excuses.addEach(lapsed);
     excuses.print(`${SEEDS.length} stories of overtaken requests ${title}`);
-    expect(lapsed.slice(Math.floor(LAPSE_SHARE * SEEDS.length))).toEqual([]);
+    expect(lapsed.slice(mostLapses(LAPSE_SHARE, SEEDS.length))).toEqual([]);
   });
 
   test('holds the floor in a pair where it can do no better', async () => {
