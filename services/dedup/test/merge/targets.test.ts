@@ -194,7 +194,10 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
     },
   );
 
-  test('the death of a replica adds nothing to a target that it had renamed minutes before without ending it', async () => {
+  test.each([
+    ['the standby lacks another of its targets', ['new', 'only-on-a']],
+    ['the standby has caught up with it', ['new']],
+  ])('a target that a replica renames without ending it gets no fill, if it then dies and %s', async (_, names) => {
     const target = (replica: string, name: string, from: number, until: number): Request[] =>
       scrapes(replica, `cores@${name}`, { every: 15, from, until }).map((request) => ({
         ...request,
@@ -202,8 +205,7 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
       }));
     const output = await run(
       target('a', 'old', 7, 218),
-      target('a', 'new', 244, 350),
-      target('a', 'only-on-a', 245, 350),
+      ...names.map((name, n) => target('a', name, 244 + n, 350)),
       target('b', 'old', 10, 296),
       target('b', 'new', 302, 450),
     );

@@ -28,7 +28,7 @@ function isProven(facts: Facts, offer: Offer): boolean {
       intervalMs > 0 &&
       isOverdue &&
       showsSilence(facts, offer) &&
-      (offer.scrape.kind === 'end' || signs.rivalOf(offer.replica) === 'none')
+      (offer.scrape.kind === 'end' || (signs.rivalOf(offer.replica) === 'none' && !isUnendedVersion(facts, offer)))
     );
   }
   const theirs = copies.get(offer.replica) ?? [];
@@ -43,6 +43,15 @@ function isProven(facts: Facts, offer: Offer): boolean {
   const isNeighbour = ({ timeMs: otherMs }: Scrape): boolean =>
     otherMs !== offer.scrape.timeMs && Math.abs(otherMs - offer.scrape.timeMs) <= HOLE_INTERVALS * intervalMs;
   return !emitted.isSteady || theirs.some(isNeighbour);
+}
+
+/**
+ * Checks whether the elected replica has replaced a cohort that the standby has not ended. Filling the scrape between the
+ * two versions would only keep the old one in queries for longer.
+ */
+function isUnendedVersion({ copies, signs }: Facts, { replica, scrape }: Offer): boolean {
+  const later = copies.get(replica)?.filter(({ timeMs }) => timeMs > scrape.timeMs) ?? [];
+  return later.at(-1)?.kind !== 'end' && later.some((one) => signs.isContested(replica, one));
 }
 
 /**
