@@ -22,7 +22,7 @@ function isProven(facts: Facts, offer: Offer): boolean {
     const overdueMs = dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
     // That a replica is away says nothing about a cohort that it had dropped before, perhaps for another version.
     const hadDropped = (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) > overdueMs;
-    if (signs.isAway && signs.report !== 'removed' && !hadDropped) return situation.clockMs > seenMs + intervalMs;
+    if (signs.isAway && signs.report !== 'removed' && !hadDropped) return situation.clockMs > nextDueMs(facts, offer);
     const isOverdue = electedClockMs(situation) > overdueMs;
     return (
       intervalMs > 0 &&
@@ -43,6 +43,15 @@ function isProven(facts: Facts, offer: Offer): boolean {
   const isNeighbour = ({ timeMs: otherMs }: Scrape): boolean =>
     otherMs !== offer.scrape.timeMs && Math.abs(otherMs - offer.scrape.timeMs) <= HOLE_INTERVALS * intervalMs;
   return !emitted.isSteady || theirs.some(isNeighbour);
+}
+
+/**
+ * Returns when the elected replica should have sent its next scrape, Unix ms. Old timestamps hide when a slow sender
+ * scraped, so the age of the standby's counts too.
+ */
+function nextDueMs({ emitted: { lastMs, seenMs, intervalMs } }: Facts, { scrape }: Offer): number {
+  const ageMs = scrape.isBacklog ? scrape.arrivedMs - scrape.timeMs : 0;
+  return Math.max(seenMs, lastMs + ageMs) + intervalMs;
 }
 
 /**
