@@ -187,7 +187,7 @@ export class ElectedGate implements SampleGate {
     const { key } = finding;
     const target = this.#view.recent(key);
     const isThen = (scrapeMs: number): boolean => isOfScrape(timestampMs, scrapeMs);
-    if (target?.hasData === true && isThen(target.lastMs)) return true;
+    if (target?.hasData === true && target.source === this.#sent.replica && isThen(target.lastMs)) return true;
     if ((finding.dataMs ??= this.#dataTimesOf(key)).some(isThen)) return true;
     const up = this.#sent.scrapesOf(upKeyOf(key)).find((scrape) => isThen(scrape.timestampMs));
     if (up !== undefined) return up.content !== 'zeros';
