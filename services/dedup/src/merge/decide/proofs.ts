@@ -24,15 +24,12 @@ function isProven(facts: Facts, offer: Offer): boolean {
     const hadDropped = (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) > overdueMs;
     if (signs.isAway && signs.report !== 'removed' && !hadDropped) return situation.clockMs > nextDueMs(facts, offer);
     const isOverdue = electedClockMs(situation) > overdueMs;
-    return (
-      intervalMs > 0 &&
-      isOverdue &&
-      showsSilence(facts, offer) &&
-      (offer.scrape.kind === 'end' || (signs.rivalOf(offer.replica) === 'none' && !isUnendedVersion(facts, offer)))
-    );
+    if (!(intervalMs > 0 && isOverdue && showsSilence(facts, offer))) return false;
+    if (offer.scrape.kind === 'end') return true;
+    return signs.rivalOf(offer.replica) === 'none' && !isUnendedVersion(facts, offer) && !mayBeSharedUp(facts, offer);
   }
   const theirs = copies.get(offer.replica) ?? [];
-  if (signs.isFirstRound && !(Math.abs(shortestStepMs(theirs) - intervalMs) <= JITTER * intervalMs)) return false;
+  if (mayBeSharedUp(facts, offer)) return false;
   if (isUsualPause(copies, elected, offer.replica) || isAfterLongerPause(facts, elected, offer)) return false;
   if (hasTwoInside(facts, offer)) return true;
   const { kind, timeMs } = elected.scrape;
@@ -43,6 +40,12 @@ function isProven(facts: Facts, offer: Offer): boolean {
   const isNeighbour = ({ timeMs: otherMs }: Scrape): boolean =>
     otherMs !== offer.scrape.timeMs && Math.abs(otherMs - offer.scrape.timeMs) <= HOLE_INTERVALS * intervalMs;
   return !emitted.isSteady || theirs.some(isNeighbour);
+}
+
+/** The first samples of an `up` may be those of several scrapes. They show its interval only if the standby has that too. */
+function mayBeSharedUp({ emitted: { intervalMs }, copies, signs }: Facts, { replica }: Offer): boolean {
+  const stepMs = shortestStepMs(copies.get(replica) ?? []);
+  return signs.isFirstRound && !(Math.abs(stepMs - intervalMs) <= JITTER * intervalMs);
 }
 
 /**
