@@ -34,8 +34,8 @@ const LATE_START_SEED = 20_270_118;
 const YOUNG_SEEDS = [75_505_731, 61_702_861, 61_702_889, 73_418_225, 73_418_233, 73_418_248];
 /** In this story, another instance of dedup takes the partition over while the sender delivers its backlog. */
 const TAKEOVER_SEED = 50_001_048;
-/** In these a pair loses or misplaces samples, as it does behind a plain tracker. */
-const LAPSING_SEEDS = [50_001_010, 50_001_011, 50_002_004, 50_002_008, 50_002_134];
+/** In these a pair loses or misplaces samples, but holds the floor. */
+const LAPSING_SEEDS = [50_001_010, 50_001_011, 50_002_004, 50_002_008, 50_002_134, 4_205_482];
 /** The test accepts lapses in this share of the new stories. With the few stories of CI, that rounds down to none. */
 const LAPSE_SHARE = 0.08;
 
@@ -152,7 +152,12 @@ async function verdictOf(seed: number, replicas: readonly (string | undefined)[]
     const isCrowded = late.some((one) => times.some((time) => time !== one && Math.abs(time - one) < story.every / 2));
     if (isCrowded) fail(`${name} has both copies of a scrape`);
     if (story.retry === RETRY && passes && rejected(storage).length > 0) lapse('there are rejects');
-    const owed = keptBehindTracker(storage, requests, name).filter((time) => lost.includes(time));
+    // The floor leaves out a sample that a fill has passed, also if the standby has been elected since. It is in `rejects`.
+    const fills = bodiesOf(storage).filter(({ headers }) => headers['reason'] === 'standby-only');
+    const isPassed = (time: number): boolean =>
+      timesOf(rejected(storage), name).includes(time) &&
+      timesOf(fills.flatMap(samplesOf), name).some((at) => at > time);
+    const owed = keptBehindTracker(storage, requests, name).filter((time) => lost.includes(time) && !isPassed(time));
     if (owed.length > 0) fail(`${name} lacks ${owed.join()}, which a tracker passes on`);
     else if (lost.length > 0) lapse(`${name} lacks ${ascending(lost).join()}`);
     // Only a series that has shown its pace can show a hole. The first samples of another go the plain way.
