@@ -46,7 +46,7 @@ const UPGRADES_STEP: ReleaseCheck = {
 
 /**
  * The real pairs and the installation never run together, because their scrapes time out on a busy machine. Beside
- * the installation, the check runs only steps that mostly wait or have a low priority. It runs the live queries
+ * each of them, the check runs only steps that mostly wait or have a low priority. It runs the live queries
  * alone, because they measure delays.
  */
 function longStages(seed: number): ReleaseCheck[][] {
@@ -56,9 +56,11 @@ function longStages(seed: number): ReleaseCheck[][] {
       { title: 'Slow and failing webhooks', command: 'npm run long -- alerts' },
       { title: 'Simulation', command: `${LOW_PRIORITY}npm run simulate -- --runs=${WORLDS} --seed=${seed}` },
       seededStep('Properties', seed, seededFiles('*.test.ts'), LOW_PRIORITY),
+    ],
+    [
+      { title: 'Real pairs', command: 'npm run long -- --parallel=14' },
       seededStep('Random rules', seed, 'differential.chaos.ts', LOW_PRIORITY),
     ],
-    [{ title: 'Real pairs', command: 'npm run long -- --parallel=14' }],
     [{ title: 'Live queries', command: 'npm run long -- live' }],
   ];
 }
