@@ -293,7 +293,9 @@ export class OutputView {
     const intervalMs = table.intervalMs(row);
     // Dedup overestimates the interval of a series that has had gaps, and would drop a sample of the elected replica as
     // a duplicate. For that replica it therefore also uses the distance between its own scrapes.
-    const stepMs = Math.min(intervalMs || shownMs, isOwed(this.situation, sent) ? electedStepMs : Infinity);
+    // Jitter must not split a scrape, so a series on its cohort's beat has the interval by which that scrape was chosen.
+    const ownMs = Math.abs(intervalMs - shownMs) < BEAT_MS ? shownMs : intervalMs || shownMs;
+    const stepMs = Math.min(ownMs, isOwed(this.situation, sent) ? electedStepMs : Infinity);
     if (!isOwn) return !isStale && distanceMs < stepMs / 2 ? 'drop' : 'emit';
     return mayBeFilled && distanceMs > HOLE_INTERVALS * intervalMs ? 'wait' : 'emit';
   }

@@ -212,6 +212,25 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
     expect(valuesOf(output.get('cores@old')).at(-1)).toBe(217);
   });
 
+  test('a move takes all series of a scrape or none, also if that is half an interval after the last', async () => {
+    const jitter = new Map([[123, 0.004]]);
+    // Series with three samples show their shortest distance, so the cohort's interval is 4 ms less than that of the others.
+    const young = (at: number): Record<string, number> => (at > 120 ? { x: 1, y: 1, z: 1 } : {});
+    const shifted =
+      (by: (at: number) => number) =>
+      (request: Request): Request => ({
+        ...request,
+        points: request.points.map(([name, at, value]): Point => [name, at + by(at), value]),
+      });
+    const a = without(
+      scraped('a', (at) => ({ both: at, ofA: 1, ...young(at) })),
+      160,
+      END,
+    ).map(shifted((at) => jitter.get(at) ?? 0));
+    const b = scraped('b', (at) => ({ both: at, ofB: 1, ...young(at) })).map(shifted(() => 0.498));
+    expect(answers(await run(a, b), 130)).toEqual(['both a, ofA a, x a, y a, z a', 'both b, ofB b, x b, y b, z b']);
+  });
+
   test('the markers of a standby end nothing while the data of their scrape is still in another queue', async () => {
     const a = scraped('a', () => ({ x: 1, y: 1, z: 1 }));
     const b = scraped('b', (at) => ({ [at < 150 ? 'x' : 'w']: 1, y: 1, z: 1 }));
