@@ -14,21 +14,20 @@ const RARE_SEEDS = [
   73_418_206_123, 20_270_211_020, 20_270_317_030, 9_152_678_042, 75_963_468_074,
 ];
 
-const FLOOR_SECONDS = 15;
 /** The test accepts a late sample in this share of the new pairs. With the few pairs of CI, that rounds down to none. */
 const LATE_SHARE = 0.02;
 
 const excuses = new Excuses();
 afterAll(() => excuses.print('the healthy pairs'));
 
-async function departuresOf(seed: number): Promise<readonly string[]> {
-  const { departures, excused } = judgeHealthy(await playHealthy(seed));
-  excuses.addEach(excused);
-  return departures;
+async function verdictOf(seed: number): Promise<HealthyVerdict> {
+  const verdict = judgeHealthy(await playHealthy(seed));
+  excuses.addEach(verdict.excused);
+  return verdict;
 }
 
 test.each(RARE_SEEDS)('the store gets what the elected replica of healthy pair %i sent, and at once', async (seed) => {
-  expect(await departuresOf(seed)).toEqual([]);
+  expect((await verdictOf(seed)).departures).toEqual([]);
 });
 
 describe('a new healthy pair', () => {
@@ -36,13 +35,11 @@ describe('a new healthy pair', () => {
    * Dedup can mistake a sender that writes every 15 s for one that sends a backlog. If a series then skips a sample,
    * dedup holds its next one for up to 15 s.
    */
-  const isWithinFloor = (departure: string): boolean =>
-    Number(/^late by (\S+) s/u.exec(departure)?.[1]) <= FLOOR_SECONDS;
   const late: number[] = [];
 
   test.each(SEEDS)('%i has what its elected replica sent at the store, within the floor', async (seed) => {
-    const departures = await departuresOf(seed);
-    expect(departures.filter((departure) => !isWithinFloor(departure))).toEqual([]);
+    const { departures, belowFloor } = await verdictOf(seed);
+    expect(belowFloor).toEqual([]);
     if (departures.length > 0) late.push(seed);
   });
 
@@ -102,6 +99,10 @@ describe('the judge of a healthy pair', () => {
   ])('finds %s', (_, damage, kinds) => {
     const found = judgeWith(damage).departures.map((departure) => departure.split(':')[0]);
     expect([...new Set(found)]).toEqual(kinds);
+  });
+
+  test('tells a delay within the floor from a longer one', () => {
+    expect([7, 16].map((seconds) => judgeWith(lateBy(seconds)).belowFloor.length)).toEqual([0, 1]);
   });
 
   test('counts a wait that it allows', () => {

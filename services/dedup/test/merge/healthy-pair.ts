@@ -12,6 +12,8 @@ const INTERVALS = [5, 10, 15, 15, 30, 30, 60, 120, 600];
 const TICK = 1.1;
 /** The parts of one scrape arrive within a batch deadline of each other. */
 const DEADLINE = 5;
+/** The floor lets a sample come this much later than behind a plain tracker. */
+const FLOOR = 15;
 /** A pair that sends rarely may fail over before it has shown its pace, which would change the oracle. */
 const PATIENT = { ...NO_HANDOVERS, elections: { ...NO_HANDOVERS.elections, failoverTimeoutMs: 1_500_000 } };
 
@@ -22,6 +24,8 @@ export interface HealthyRun extends Pick<Played, 'sent' | 'stored'> {
 export interface HealthyVerdict {
   /** Each way in which the store's samples differ from the elected replica's. */
   readonly departures: readonly string[];
+  /** Those of them that are more than a delay which the floor allows. */
+  readonly belowFloor: readonly string[];
   /** One reason for each sample that was allowed to wait. */
   readonly excused: readonly string[];
 }
@@ -29,6 +33,7 @@ export interface HealthyVerdict {
 interface Departure {
   readonly fate: string;
   readonly sample: Stored;
+  readonly isWithinFloor?: boolean;
 }
 
 interface AllowedWait {
@@ -67,13 +72,22 @@ function allowedWait({ value, labels }: Sent, { loops, shards = 1, isVmagent }: 
   // If a federated server shows one timestamp twice, Prometheus drops the copy. Dedup sees a hole, and awaits the standby.
   if (labels['__name__'] === 'leaf' && isVmagent !== true)
     return { seconds, reason: 'a federated sample waits after a repeated timestamp' };
-  const failing = loops.find((loop) => loop.labels?.['job'] === labels['job'] && labels['job']?.startsWith('down'));
+  const failing = failingLoopOf(labels, loops);
   if (failing !== undefined) {
     return value === 'stale'
       ? { seconds: failing.every + seconds, reason: "a failed scrape's marker waits for the standby" }
       : { seconds, reason: 'a sample waits behind a failed scrape' };
   }
   return value === 'stale' && shards > 1 ? { seconds, reason: 'a marker waits for the rest of its scrape' } : undefined;
+}
+
+function failingLoopOf({ job }: Sent['labels'], loops: readonly Loop[]): Loop | undefined {
+  return job?.startsWith('down') === true ? loops.find((loop) => loop.labels?.['job'] === job) : undefined;
+}
+
+/** The marker of a failed scrape may also wait for the standby's next scrape. */
+function floorOf({ value, labels }: Sent, { loops }: Pair): number {
+  return FLOOR + (value === 'stale' ? (failingLoopOf(labels, loops)?.every ?? 0) : 0);
 }
 
 export const text = ({ series, at, value }: Stored): string => `${series} ${at} ${value}`;
@@ -105,9 +119,13 @@ export function judgeHealthy({ pair, sent, stored }: HealthyRun): HealthyVerdict
       if (mayStillCome) excused.push('the play ends while a sample may wait');
       else departures.push({ fate: 'missing', sample });
     } else if (wait !== undefined && storedAt <= dueAt) excused.push(wait.reason);
-    else departures.push({ fate: `late by ${(storedAt - sample.arrivedAt).toFixed(1)} s`, sample });
+    else {
+      const delay = storedAt - sample.arrivedAt;
+      departures.push({ fate: `late by ${delay.toFixed(1)} s`, sample, isWithinFloor: delay <= floorOf(sample, pair) });
+    }
   }
-  return { departures: summaryOf(departures), excused };
+  const belowFloor = departures.filter(({ isWithinFloor }) => isWithinFloor !== true);
+  return { departures: summaryOf(departures), belowFloor: summaryOf(belowFloor), excused };
 }
 
 /** Returns one line for the samples of a metric that share a fate, such as `missing: up of j1, 2 from 15 to 30 s`. */
