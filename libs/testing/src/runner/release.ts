@@ -55,7 +55,6 @@ function longStages(seed: number): ReleaseCheck[][] {
       { title: 'One ordinary installation', command: 'npm run long -- installation' },
       { title: 'Slow and failing webhooks', command: 'npm run long -- alerts' },
       { title: 'Simulation', command: `${LOW_PRIORITY}npm run simulate -- --runs=${WORLDS} --seed=${seed}` },
-      seededStep('Properties', seed, seededFiles('*.test.ts'), LOW_PRIORITY),
     ],
     [
       { title: 'Real pairs', command: 'npm run long -- --parallel=14' },
@@ -102,7 +101,14 @@ const seed = process.env['TANDEM_SEED'] === undefined ? 2 * randomInt(1, 50_000_
  * The check runs one stage after another, and the steps of a stage at the same time. It begins with the steps that
  * fail most often, because you have to start the check again after a fix.
  */
-const stages = [[BUILD_STEP], ...longStages(seed), [chaosStep(seed)], [UPGRADES_STEP], randomInputSteps(seed)];
+const stages = [
+  [BUILD_STEP],
+  [seededStep('Properties', seed, seededFiles('*.test.ts'))],
+  ...longStages(seed),
+  [chaosStep(seed)],
+  [UPGRADES_STEP],
+  randomInputSteps(seed),
+];
 const results: StepResult[] = [];
 for (const steps of stages) results.push(...(await Promise.all(steps.map(runStep))));
 const passed = results.filter(({ ok }) => ok).length;
