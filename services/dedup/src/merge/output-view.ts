@@ -137,9 +137,13 @@ export class OutputView {
     return medianOf(this.liveRows(upKeyOf(key)).map((row) => this.table.intervalMs(row)));
   }
 
-  /** Checks whether a series tells when its next scrape is due. Timestamps of its own can be nearly even by chance. */
+  /**
+   * Checks whether a series tells when its next scrape is due. Timestamps of its own can be old, or nearly even by chance,
+   * so it does not if the `up` of its target does.
+   */
   hasScrapeTimes(key: number, row: number): boolean {
     if (describesScrapes(key)) return this.showsInterval(key, row);
+    if (this.liveRows(upKeyOf(key)).some((up) => this.showsInterval(upKeyOf(key), up))) return false;
     const [first = NaN, second = NaN, third = NaN, fourth = NaN] = this.table.timestampsOf(row);
     const distancesMs = [first - second, second - third, third - fourth];
     return Math.max(...distancesMs) - Math.min(...distancesMs) < BEAT_MS;

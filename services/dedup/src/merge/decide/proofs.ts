@@ -22,7 +22,7 @@ function isProven(facts: Facts, offer: Offer): boolean {
     const overdueMs = dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
     // That a replica is away says nothing about a cohort that it had dropped before, perhaps for another version.
     const hadDropped = (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) > overdueMs;
-    if (signs.isAway && signs.report !== 'removed' && !hadDropped) return situation.clockMs > nextDueMs(facts, offer);
+    if (signs.isAway && signs.report !== 'removed' && !hadDropped) return situation.clockMs > seenMs + intervalMs;
     const isOverdue = electedClockMs(situation) > overdueMs;
     if (!(intervalMs > 0 && isOverdue && showsSilence(facts, offer))) return false;
     if (offer.scrape.kind === 'end') return true;
@@ -46,15 +46,6 @@ function isProven(facts: Facts, offer: Offer): boolean {
 function mayBeSharedUp({ emitted: { intervalMs }, copies, signs }: Facts, { replica }: Offer): boolean {
   const stepMs = shortestStepMs(copies.get(replica) ?? []);
   return signs.isFirstRound && !(Math.abs(stepMs - intervalMs) <= JITTER * intervalMs);
-}
-
-/**
- * Returns when the elected replica should have sent its next scrape, Unix ms. Old timestamps hide when a slow sender
- * scraped, so the age of the standby's counts too.
- */
-function nextDueMs({ emitted: { lastMs, seenMs, intervalMs } }: Facts, { scrape }: Offer): number {
-  const ageMs = scrape.isBacklog ? scrape.arrivedMs - scrape.timeMs : 0;
-  return Math.max(seenMs, lastMs + ageMs) + intervalMs;
 }
 
 /**
