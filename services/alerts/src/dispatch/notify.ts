@@ -106,7 +106,7 @@ class TargetNotifier {
       if (this.#isOver()) break;
       const planned = this.#plan();
       if (planned.kind !== 'due') {
-        await this.#claim.release();
+        await this.#claim.giveUp();
         return planned;
       }
       if (await this.#waitedForHolder()) continue;

@@ -68,15 +68,15 @@ export class OwnClaim {
     }
   }
 
-  async release(): Promise<void> {
-    if (this.#claim !== undefined) await this.#context.log.release(this.#target, this.#claim);
-    this.#claim = undefined;
-  }
-
   /** Lets others send. A claim that has replaced an unfinished one expires instead, which preserves the uncertainty. */
   async giveUp(): Promise<void> {
-    if (this.#isUncertain && this.#claim !== undefined) await this.append(0);
-    else await this.release();
+    if (this.#claim === undefined) return;
+    if (this.#isUncertain) {
+      await this.append(0);
+      return;
+    }
+    await this.#context.log.release(this.#target, this.#claim);
+    this.#claim = undefined;
   }
 
   async #renew(untilMs: number, signal: AbortSignal): Promise<void> {

@@ -9,7 +9,13 @@ const EVALUATION_MS = 1000;
 const RESEND_MS = 4000;
 /** In these worlds the alert ends so late that its resolution looks like a repetition that has expired in a queue. */
 const LATE_ENDS = [10, 16];
-const SEEDS = [...LATE_ENDS, ...Array.from({ length: testRuns(8) }, (_, run) => 1000 * testSeed() + run)];
+/** In this one the alert's last post expires just after the new process has claimed its notification. */
+const EXPIRES_WHEN_CLAIMED = 59_102_412_014;
+const SEEDS = [
+  ...LATE_ENDS,
+  EXPIRES_WHEN_CLAIMED,
+  ...Array.from({ length: testRuns(8) }, (_, run) => 1000 * testSeed() + run),
+];
 
 interface Cause {
   endsAtMs: number;
