@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 
 import { createDedup, dedupTopics } from '@tandem/dedup';
 import { MemoryLeaseStore } from '@tandem/leases/memory';
@@ -297,7 +298,7 @@ export class Stage {
         if (last === undefined || this.stalled.has(partition)) return true;
         return ((await this.#log.committed(dedupGroup, topics.samples, partition)) ?? 0) > last.offset;
       });
-      await this.#untilLooked();
+      await this.#untilSettled();
       await this.#pager?.untilSent(this.#log, topics);
       await each?.();
     }
@@ -346,6 +347,23 @@ export class Stage {
       const { start, end } = await this.#log.bounds(topic, partition);
       for await (const { records } of this.#log.read({ topic, partition, from: start, until: end })) yield* records;
     }
+  }
+
+  /** Dedup appends to an idle partition by the machine's clock, and rollup then waits until dedup has read that too. */
+  async #untilSettled(): Promise<void> {
+    const { topics, dedupGroup } = this.#settings;
+    const endsOfSamples = (): Promise<readonly number[]> =>
+      Promise.all(this.#looks.map(async (_, partition) => (await this.#log.bounds(topics.samples, partition)).end));
+    if (this.#isReal) return this.#untilLooked();
+    let ends: readonly number[];
+    do {
+      const wanted = (ends = await endsOfSamples());
+      await this.#untilAll('dedup to read its own records', async (partition) => {
+        const committed = (await this.#log.committed(dedupGroup, topics.samples, partition)) ?? 0;
+        return this.stalled.has(partition) || committed >= (wanted[partition] ?? 0);
+      });
+      await this.#untilLooked();
+    } while (!isDeepStrictEqual(ends, await endsOfSamples()));
   }
 
   /** A source that has begun two looks at the log has finished one at the present time. */
