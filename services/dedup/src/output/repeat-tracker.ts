@@ -101,7 +101,9 @@ export class RepeatTracker {
     this.dropped.push(position);
     const sample = { high: samples.high(position), low: samples.low(position), timestampMs, position };
     if (order !== 'newer' && this.#isBehindWrongClock(sample)) {
-      this.possibleRepeats.push({ ...sample, isBehindWrongClock: true, twinMs: 0 });
+      // If the clock is only in doubt, this may be a backlog of which a standby has supplied the same scrape.
+      const twinMs = this.#options.ahead === table ? this.#twinMs(row, timestampMs, false) : 0;
+      this.possibleRepeats.push({ ...sample, isBehindWrongClock: true, twinMs });
       return;
     }
     if (reason !== undefined) this.held[reason]++;

@@ -35,7 +35,7 @@ const YOUNG_SEEDS = [75_505_731, 61_702_861, 61_702_889, 73_418_225, 73_418_233,
 /** In this story, another instance of dedup takes the partition over while the sender delivers its backlog. */
 const TAKEOVER_SEED = 50_001_048;
 /** In these a pair loses or misplaces samples, but holds the floor. */
-const LAPSING_SEEDS = [50_001_010, 50_001_011, 50_002_004, 50_002_008, 50_002_134, 4_205_482];
+const LAPSING_SEEDS = [50_001_010, 50_001_011, 50_002_004, 50_002_008, 50_002_134, 4_205_482, 91_808_456];
 /** The test accepts lapses in this share of the new stories. With the few stories of CI, that rounds down to none. */
 const LAPSE_SHARE = 0.08;
 
