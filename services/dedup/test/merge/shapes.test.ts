@@ -78,3 +78,149 @@ describe.each(Object.keys(FAULTS))('an elected replica that %s', (fault) => {
 test("a failed scrape is filled although a standby has just filled its neighbour's at the same moment", async () => {
   expect(await gapsOf('fails one scrape', 'several scrapes with one job and instance', 9_152_678)).toEqual([]);
 });
+
+describe.each(Object.entries(FAULTS))('an elected vmagent that %s', (_, fault) => {
+  test.each([
+    ['none', Infinity],
+    ['one scrape earlier', 183],
+    ['meanwhile', 198],
+  ])('leaves no gap in a target of which another series ends: %s', async (_when, endsAt) => {
+    const target: Loop = {
+      labels: { job: 'app', instance: 'host' },
+      every: 15,
+      phases: { a: 6.5, b: 11.4 },
+      shows: (_replica, at) => [...(at < endsAt ? ['brief'] : []), 'size', 'load'].map((name) => [name, {}, at]),
+    };
+    const pair = fault([target], 200, 15);
+    const whole = { ...pair, loops: [...background(), ...pair.loops], seconds: 440, isVmagent: true };
+    const { stored } = await play(whole, 2, NO_HANDOVERS);
+    const markers = stored.filter(({ value }) => value === 'stale').map(({ labels }) => labels['__name__']);
+    expect(markers).toEqual(endsAt === Infinity ? [] : ['brief']);
+    expect(widestGap(stored)).toBeLessThanOrEqual(22.5);
+  });
+});
+
+test('old timestamps are filled although the up of the restarted replica has long been back', async () => {
+  const target: Loop = {
+    labels: { job: 'stamped', instance: 'host' },
+    every: 5,
+    phases: { a: 4.7, b: 4.9 },
+    shows: (replica, at) => {
+      const stampedAt = Math.floor((at - 15) / 10) * 10;
+      // Prometheus sends no sample from before its start.
+      return replica === 'a' && at > 139 && stampedAt < 141 ? [] : [['size', {}, stampedAt, stampedAt]];
+    },
+  };
+  const { stored } = await play(
+    { seconds: 300, loops: [...background(), target], stops: { a: [139, 140.01] } },
+    2,
+    NO_HANDOVERS,
+  );
+  expect(widestGap(named(stored, 'size'))).toBe(10);
+});
+
+test('a target that is scraped every ten minutes is filled beside fast ones', async () => {
+  const slow: Loop = {
+    labels: { job: 'slow', instance: 'host' },
+    every: 600,
+    phases: { a: 7, b: 333 },
+    shows: (replica, at) => (replica === 'a' && at === 1807 ? 'skipped' : [['size', {}, at]]),
+  };
+  const fast = { ...slow, labels: { job: 'fast', instance: 'host' }, every: 20, phases: { a: 1, b: 9 } };
+  const { stored } = await play({ seconds: 3100, loops: [slow, fast] }, 3);
+  const times = stored.filter(({ labels }) => labels['job'] === 'slow' && labels['__name__'] === 'size');
+  expect(times.at(-1)?.at).toBe(3007);
+  expect(widestGap(times)).toBeLessThanOrEqual(900);
+});
+
+describe.each([
+  ['with handovers', undefined],
+  ['without handovers', NO_HANDOVERS],
+])('a target that is down for one scrape while the elected replica restarts, %s', (_, settings) => {
+  test.each([
+    { a: 9, b: 9, hasUp: true },
+    { a: 12, b: 6, hasUp: true },
+    { a: 7, b: 8.2, hasUp: false },
+    { a: 14, b: 9, hasUp: true },
+  ])('is back in queries as soon as on the standby: %j', async ({ a, b, hasUp }) => {
+    const shows: Loop['shows'] = (_replica, at) => (at > 125 && at < 137 ? 'down' : [['size', {}, at]]);
+    const loops = [
+      ...background(),
+      { labels: { job: 'app', instance: 'host' }, every: 15, phases: { a, b }, hasUp, shows },
+    ];
+    const { sent, stored } = await play({ seconds: 260, loops, stops: { a: [124, 148] } }, 2, settings);
+    const absentIn = (samples: readonly Stored[]): readonly number[] =>
+      secondsBetween(100, 200).filter((at) => instant(named(samples, 'size'), at, 'afterwards').length === 0);
+    // The standby's marker stays out if the elected replica, which has not seen the failure, continues the series.
+    expect(absentIn(sent.b)).toEqual(expect.arrayContaining([...absentIn(stored)]));
+  });
+});
+
+/** Two scrapes with the same labels. Each replica has a phase for either. */
+function sharingUp(a: readonly number[], b: readonly number[]): readonly Loop[] {
+  return a.map((phase, n): Loop => ({
+    labels: { job: 'kubelet', instance: 'node' },
+    every: 15,
+    phases: { a: phase, b: b[n] ?? 0 },
+    shows: (_replica, at) => [[`metric_${n}`, {}, at]],
+  }));
+}
+
+function kubeletTimes(samples: readonly Stored[], from: number): readonly number[] {
+  const own = samples.filter(({ labels, at }) => labels['job'] === 'kubelet' && at > from && at < 250);
+  return own.map(({ at }) => at).toSorted((x, y) => x - y);
+}
+
+test.each([
+  [0.4, 1],
+  [1.2, 0.1],
+  [3, 3],
+])('two scrapes that share their up, %d and %d s apart, leave the standby after a restart', async (a, b) => {
+  const loops = [...background(), ...sharingUp([1, 1 + a], [7.5, 7.5 + b])];
+  const { sent, stored } = await play({ seconds: 300, loops, stops: { a: [20, 33] } }, 2, NO_HANDOVERS);
+  expect(kubeletTimes(stored, 100)).toEqual(kubeletTimes(sent.a, 100));
+});
+
+test.each([
+  { a: [6, 13.1], b: [9.5, 11.6] },
+  { a: [6, 13.1], b: [1, 3.1] },
+  { a: [6, 11], b: [13.5, 14.5] },
+])('a standby’s burst at $b is not added to the shared up of a replica that is back at $a', async ({ a, b }) => {
+  const loops = [...background(), ...sharingUp(a, b)];
+  const { sent, stored } = await play({ seconds: 300, loops, stops: { a: [90, 108] } }, 2, NO_HANDOVERS);
+  const isUp = ({ labels }: Stored): boolean => labels['__name__'] === 'up';
+  expect(kubeletTimes(stored.filter(isUp), 110)).toEqual(kubeletTimes(sent.a.filter(isUp), 110));
+});
+
+test.each([
+  { a: [4.1, 6.4, 8.6], b: [1.6, 6.8, 11.2] },
+  { a: [12.7, 13.8, 14.9], b: [0.9, 5.3, 5.7] },
+])('the first round of scrapes at $a that share their up shows no interval, and so no hole', async ({ a, b }) => {
+  const loops = a.map((phase, n): Loop => ({
+    labels: { job: 'kubelet', instance: 'node' },
+    every: 15,
+    phases: { a: phase, b: b[n] ?? 0 },
+    shows: () => [[`load_${n}`, {}, 1]],
+  }));
+  const { sent, stored } = await play({ seconds: 120, loops: [...background(), ...loops] });
+  expect(kubeletTimes(named(stored, 'up'), 0)).toEqual(kubeletTimes(named(sent.a, 'up'), 0));
+});
+
+test.each([
+  [1, 3],
+  [3, 1],
+  [2, 10],
+  [10, 2],
+])('failed scrapes of containers at %d s are filled, although a scrape at %d s shares their up', async (own, other) => {
+  const linesAt = containers(new Random(own), 0);
+  const labels = { job: 'kubelet', instance: 'node' };
+  const shows: Loop['shows'] = (replica, at) => (replica === 'a' && at > 150 && at < 195 ? 'down' : linesAt(at));
+  const loops = [
+    ...background(),
+    ...sharingUp([other], [other + 4]),
+    { labels, every: 15, phases: { a: own, b: own + 4 }, shows },
+  ];
+  const { sent, stored } = await play({ seconds: 300, loops }, 2, NO_HANDOVERS);
+  const gapOf = (samples: readonly Stored[]): number => widestGap(named(samples, 'container_cpu_seconds_total'));
+  expect(gapOf(stored)).toBeLessThanOrEqual(gapOf(sent.b) + 4);
+});
