@@ -26,7 +26,10 @@ interface StepResult extends ReleaseCheck {
 /** A test file that has none of these words does the same with every seed, and `.ci/run` has run it. */
 const SEEDED = 'testSeed|testRuns|fast-check';
 
-const BUILD_STEP: ReleaseCheck = { title: 'Build', command: 'npm run build && npx tsc --build test' };
+const BUILD_STEP: ReleaseCheck = {
+  title: 'Build',
+  command: 'npm run build && npm run typecheck',
+};
 
 /** This step needs the machine to itself. An even seed gives each scenario the other log than `.ci/run`. */
 function chaosStep(seed: number): ReleaseCheck {
