@@ -9,7 +9,7 @@ const EVALUATION_MS = 1000;
 const RESEND_MS = 4000;
 /** In these worlds the alert ends so late that its resolution looks like a repetition that has expired in a queue. */
 const LATE_ENDS = [10, 16];
-/** In this one the alert's last post expires just after the new process has claimed its notification. */
+/** With this seed, the restarted instance claims a notification, and the alert expires before that instance sends it. */
 const EXPIRES_WHEN_CLAIMED = 59_102_412_014;
 const SEEDS = [
   ...LATE_ENDS,

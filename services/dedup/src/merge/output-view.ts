@@ -138,8 +138,8 @@ export class OutputView {
   }
 
   /**
-   * Checks whether a series tells when its next scrape is due. Timestamps of its own can be old, or nearly even by chance,
-   * so it does not if the `up` of its target does.
+   * Checks whether dedup may predict a target's next scrape from this series. It uses the target's `up` instead if that has
+   * a regular interval, because an exporter can give other series old timestamps, or ones that look regular by chance.
    */
   hasScrapeTimes(key: number, row: number): boolean {
     if (describesScrapes(key)) return this.showsInterval(key, row);

@@ -101,7 +101,7 @@ export class RepeatTracker {
     this.dropped.push(position);
     const sample = { high: samples.high(position), low: samples.low(position), timestampMs, position };
     if (order !== 'newer' && this.#isBehindWrongClock(sample)) {
-      // If the clock is only in doubt, this may be a backlog of which a standby has supplied the same scrape.
+      // Dedup may have mistaken a late request for a wrong clock, so it drops the sample if it has a standby's of that scrape.
       const twinMs = this.#options.ahead === table ? this.#twinMs(row, timestampMs, false) : 0;
       this.possibleRepeats.push({ ...sample, isBehindWrongClock: true, twinMs });
       return;

@@ -24,7 +24,7 @@ export interface HealthyRun extends Pick<Played, 'sent' | 'stored'> {
 export interface HealthyVerdict {
   /** Each way in which the store's samples differ from the elected replica's. */
   readonly departures: readonly string[];
-  /** Those of them that are more than a delay which the floor allows. */
+  /** The differences that break the floor, which is all of them except delays within `floorOf`. */
   readonly belowFloor: readonly string[];
   /** One reason for each sample that was allowed to wait. */
   readonly excused: readonly string[];
@@ -85,7 +85,7 @@ function failingLoopOf({ job }: Sent['labels'], loops: readonly Loop[]): Loop | 
   return job?.startsWith('down') === true ? loops.find((loop) => loop.labels?.['job'] === job) : undefined;
 }
 
-/** The marker of a failed scrape may also wait for the standby's next scrape. */
+/** Returns how many seconds dedup may delay a sample. It may hold a failed scrape's stale marker one interval longer. */
 function floorOf({ value, labels }: Sent, { loops }: Pair): number {
   return FLOOR + (value === 'stale' ? (failingLoopOf(labels, loops)?.every ?? 0) : 0);
 }

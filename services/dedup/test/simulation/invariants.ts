@@ -23,7 +23,7 @@ export interface Violation {
 const STEADY_INTERVAL_MS = 15_000;
 /** A sample of a healthy world that is younger than this when it arrives is never late. */
 const FRESH_MS = 30_000;
-/** The watermark waits for the scrapes of a series with up to this interval. */
+/** Dedup holds the watermark back only for series that are scraped at least this often. */
 const SLOW_MS = 60_000;
 
 /** Checks whether the guard has made some stream plain. */
@@ -100,7 +100,7 @@ export function* checkHealthy(world: World, { truths }: History, output: Output)
     yield { rule: 'needless-election', detail: `${replica} of ${cluster} was elected for ${reason}` };
   for (const [series, samples] of output.series) {
     const isFresh = truths.get(series)?.deliveries.every((each) => each.arrivedMs - each.timestampMs < FRESH_MS);
-    // An election fills a series that is slower than a minute from further back than the watermark waits (SPEC.md, W2).
+    // After an election, dedup may emit a slow series' first sample from the new replica behind the watermark (SPEC.md, W2).
     const isSlowFill = (at: number): boolean =>
       samples[at]?.epoch !== samples[at - 1]?.epoch &&
       (samples[at + 1]?.timestampMs ?? Infinity) - (samples[at]?.timestampMs ?? 0) > SLOW_MS;

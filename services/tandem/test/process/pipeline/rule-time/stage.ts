@@ -349,7 +349,10 @@ export class Stage {
     }
   }
 
-  /** Dedup appends to an idle partition by the machine's clock, and rollup then waits until dedup has read that too. */
+  /**
+   * Dedup appends empty records to an idle partition on a real timer. Rollup evaluates no rule until dedup has read them
+   * back, so the test waits for that before it moves its clock.
+   */
   async #untilSettled(): Promise<void> {
     const { topics, dedupGroup } = this.#settings;
     const endsOfSamples = (): Promise<readonly number[]> =>
