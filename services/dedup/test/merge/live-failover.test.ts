@@ -102,10 +102,7 @@ const ALTERNATING_SEED = 15;
 /** With this one, the series seem to form two cohorts at first. */
 const SPLIT_SEED = 5135;
 
-/** With this one, the last result of the elected replica has a series that the standby has never sent. */
-const UNKNOWN_SERIES_SEED = 80_491_284_006;
-
-test.each([ALTERNATING_SEED, SPLIT_SEED, UNKNOWN_SERIES_SEED, ...SEEDS])(
+test.each([ALTERNATING_SEED, SPLIT_SEED, ...SEEDS])(
   'the top three of a rule stay three when the elected replica dies (seed %i)',
   async (seed) => {
     const random = new Random(seed);

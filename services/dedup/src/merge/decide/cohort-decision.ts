@@ -348,9 +348,8 @@ export class CohortDecision {
     }
     // The rest of the elected replica's scrape may still come, so `leftBehind` usually ends the series that it lacks.
     // If the elected replica sends new series in their place, dedup writes stale markers for the old ones at once, so
-    // that no query counts both. A scrape with as many values as the cohort has series has taken the place of all.
-    const replacesAll = comparison.isChosenWhole || scrape.samples - scrape.markers >= emitted.series;
-    const lacking = isFill || (replacesAll && comparison.hasOthers) ? comparison.lacking : [];
+    // that no query counts both.
+    const lacking = isFill || (comparison.isChosenWhole && comparison.hasOthers) ? comparison.lacking : [];
     const { timeMs } = scrape;
     const afterMs = Math.max(this.#refused.get(replica) ?? -Infinity, this.#contestedMs);
     const only = { fromMs: timeMs, untilMs: timeMs, afterMs };
