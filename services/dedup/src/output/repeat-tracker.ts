@@ -101,8 +101,8 @@ export class RepeatTracker {
     this.dropped.push(position);
     const sample = { high: samples.high(position), low: samples.low(position), timestampMs, position };
     if (order !== 'newer' && this.#isBehindWrongClock(sample)) {
-      // Dedup may have mistaken a late request for a wrong clock, so it drops the sample if it has a standby's of that scrape.
-      const twinMs = this.#options.ahead === table ? this.#twinMs(row, timestampMs, false) : 0;
+      // Dedup may have mistaken a late request for a wrong clock, so it drops the sample if a standby's stands in its place.
+      const twinMs = this.#options.ahead === table ? halfIntervalMs(table.timestampsOf(row)) : 0;
       this.possibleRepeats.push({ ...sample, isBehindWrongClock: true, twinMs });
       return;
     }
@@ -195,6 +195,13 @@ export class RepeatTracker {
     const passed = new Set(this.passed.map(sampleKey));
     return this.possibleRepeats.filter((sample) => !passed.has(sampleKey(sample)));
   }
+}
+
+/** Returns half the median of a series' last three distances, which ignores one leap of a clock. It is 0 if there are fewer. */
+function halfIntervalMs([first = NaN, second = NaN, third = NaN, fourth = NaN]: readonly number[]): number {
+  if (Number.isNaN(fourth)) return 0;
+  const [, medianMs = 0] = [first - second, second - third, third - fourth].sort((a, b) => a - b);
+  return Math.floor(medianMs / 2);
 }
 
 type PositionedSample = Omit<PossibleRepeat, 'isBehindWrongClock' | 'twinMs'>;
