@@ -9,7 +9,7 @@ import type { Emitted } from '../output-view.ts';
 import type { Cohort, Scrape } from '../sent/cohorts.ts';
 import type { Listed } from '../sent/listed.ts';
 import type { Piece } from '../sent/piece.ts';
-import { heldFromMs, isOwed, progressOf } from '../situation.ts';
+import { dueMs, heldFromMs, isOwed, mayReorder, progressOf } from '../situation.ts';
 import { RECENT_MS, REMOVAL_INTERVALS } from '../waits.ts';
 import { CohortWriter, type Session } from '../write/cohort-writer.ts';
 import { reportMove } from '../write/move-report.ts';
@@ -25,6 +25,8 @@ export interface Outcome {
   readonly isWaiting: boolean;
   /** The oldest last sample among its series that wait although their scrape has passed, Unix ms. */
   readonly waitingFromMs: number;
+  /** Whether the elected replica has stopped scraping it without a stale marker, and has long gone on with others. */
+  readonly isDropped?: boolean;
 }
 
 /** Applies the table to one cohort, scrape after scrape. */
@@ -67,7 +69,21 @@ export class CohortDecision {
     const { hasEmitted, isHolding } = await this.#writer.release(this.#emitted);
     if (hasEmitted) this.#describe();
     const { waitingFromMs } = this.#writer;
-    return { emitted: this.#emitted, isWaiting: isWaiting || isHolding || waitingFromMs !== Infinity, waitingFromMs };
+    return {
+      emitted: this.#emitted,
+      isWaiting: isWaiting || isHolding || waitingFromMs !== Infinity,
+      waitingFromMs,
+      isDropped: this.#isDropped,
+    };
+  }
+
+  get #isDropped(): boolean {
+    const { situation } = this.#session.moment.view;
+    const { source, lastMs, seenMs, intervalMs } = this.#emitted;
+    if (source !== situation.elected || mayReorder(situation, source)) return false;
+    const isContinued = (this.#cohort.copies.get(source)?.at(-1)?.timeMs ?? -Infinity) > lastMs;
+    const reachedMs = progressOf(situation, source)?.reachedMs ?? -Infinity;
+    return !isContinued && reachedMs > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
   }
 
   /** Returns whether the cohort then waits for time to pass. */

@@ -128,7 +128,9 @@ function isFilled({ emitted, isWaiting }: Outcome, { view: { situation }, electe
 }
 
 /** Returns the time that the watermark must not pass because of a cohort (Unix ms), or ∞. */
-function watermarkLimitOf({ emitted, isWaiting, waitingFromMs }: Outcome, { view }: Moment): number {
+function watermarkLimitOf({ emitted, isWaiting, waitingFromMs, isDropped }: Outcome, { view }: Moment): number {
+  // A standby may never be allowed to fill it, and rules must not stand still until that is certain.
+  if (isDropped === true) return Infinity;
   const { lastMs, seenMs, intervalMs, isRunning } = emitted;
   const isWaitedFor = isRunning && intervalMs <= WAITED_FOR_MS && seenMs - lastMs <= WAITED_FOR_MS;
   if (!isWaitedFor || !(isWaiting || mayBeOrphan(emitted, view.situation))) return Infinity;
