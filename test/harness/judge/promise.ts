@@ -200,7 +200,9 @@ class SeriesJudge {
         if (this.#looksRemovedAfter(last)) return 'is of a target that looks removed';
         if (this.#followsCommonFailure(sample, sent, last)) return 'follows a failure of both replicas';
         if (sample.arrivedAtMs > deadlineMs) return 'came too late';
-        const isUnpromised = this.#given.isUnpromised?.(sample, replica, hole) === true;
+        // A dying replica's marker goes out at the election, so it counts who was the standby when that marker came.
+        const arrivedAtMs = isMarker(next) ? Math.min(sample.arrivedAtMs, next.arrivedAtMs) : sample.arrivedAtMs;
+        const isUnpromised = this.#given.isUnpromised?.({ ...sample, arrivedAtMs }, replica, hole) === true;
         return this.#misfitOf(last, sample) ?? (isUnpromised ? "is a standby's while two faults coincide" : undefined);
       };
       return (this.#real[replica] ?? []).flatMap((sample, position) =>
