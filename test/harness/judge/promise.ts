@@ -200,7 +200,7 @@ class SeriesJudge {
         if (this.#looksRemovedAfter(last)) return 'is of a target that looks removed';
         if (this.#followsCommonFailure(sample, sent, last)) return 'follows a failure of both replicas';
         if (sample.arrivedAtMs > deadlineMs) return 'came too late';
-        // A dying replica's marker goes out at the election, so it counts who was the standby when that marker came.
+        // Dedup emits a dead replica's stale marker at the election, so the judge asks who was standby when that marker came.
         const arrivedAtMs = isMarker(next) ? Math.min(sample.arrivedAtMs, next.arrivedAtMs) : sample.arrivedAtMs;
         const isUnpromised = this.#given.isUnpromised?.({ ...sample, arrivedAtMs }, replica, hole) === true;
         return this.#misfitOf(last, sample) ?? (isUnpromised ? "is a standby's while two faults coincide" : undefined);

@@ -101,7 +101,7 @@ export class RepeatTracker {
     this.dropped.push(position);
     const sample = { high: samples.high(position), low: samples.low(position), timestampMs, position };
     if (order !== 'newer' && this.#isBehindWrongClock(sample)) {
-      // Dedup may have mistaken a late request for a wrong clock, so it drops the sample if a standby's stands in its place.
+      // The request may just be late. Dedup then drops this sample if it has already emitted a standby's for that scrape.
       const twinMs = this.#options.ahead === table ? halfIntervalMs(table.timestampsOf(row)) : 0;
       this.possibleRepeats.push({ ...sample, isBehindWrongClock: true, twinMs });
       return;
@@ -197,7 +197,7 @@ export class RepeatTracker {
   }
 }
 
-/** Returns half the median of a series' last three distances, which ignores one leap of a clock. It is 0 if there are fewer. */
+/** Returns half a series' scrape interval, or 0 if it has under four samples. The median ignores one leap of a clock. */
 function halfIntervalMs([first = NaN, second = NaN, third = NaN, fourth = NaN]: readonly number[]): number {
   if (Number.isNaN(fourth)) return 0;
   const [, medianMs = 0] = [first - second, second - third, third - fourth].sort((a, b) => a - b);

@@ -24,7 +24,7 @@ export interface HealthyRun extends Pick<Played, 'sent' | 'stored'> {
 export interface HealthyVerdict {
   /** Each way in which the store's samples differ from the elected replica's. */
   readonly departures: readonly string[];
-  /** The differences that break the floor, which is all of them except delays within `floorOf`. */
+  /** Where the store is worse off than the floor allows: a sample is missing, extra, or later than `floorOf` says. */
   readonly belowFloor: readonly string[];
   /** One reason for each sample that was allowed to wait. */
   readonly excused: readonly string[];

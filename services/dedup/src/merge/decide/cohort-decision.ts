@@ -25,7 +25,7 @@ export interface Outcome {
   readonly isWaiting: boolean;
   /** The oldest last sample among its series that wait although their scrape has passed, Unix ms. */
   readonly waitingFromMs: number;
-  /** Whether the elected replica has stopped scraping it without a stale marker, and has long gone on with others. */
+  /** Whether the elected replica still sends other targets, but neither samples nor stale markers of this cohort. */
   readonly isDropped?: boolean;
 }
 

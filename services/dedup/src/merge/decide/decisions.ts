@@ -129,7 +129,7 @@ function isFilled({ emitted, isWaiting }: Outcome, { view: { situation }, electe
 
 /** Returns the time that the watermark must not pass because of a cohort (Unix ms), or ∞. */
 function watermarkLimitOf({ emitted, isWaiting, waitingFromMs, isDropped }: Outcome, { view }: Moment): number {
-  // A standby may never be allowed to fill it, and rules must not stand still until that is certain.
+  // Dedup may never fill a dropped cohort. Rollup waits for the watermark, so holding it back would only delay pages.
   if (isDropped === true) return Infinity;
   const { lastMs, seenMs, intervalMs, isRunning } = emitted;
   const isWaitedFor = isRunning && intervalMs <= WAITED_FOR_MS && seenMs - lastMs <= WAITED_FOR_MS;
