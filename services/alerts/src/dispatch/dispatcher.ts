@@ -122,14 +122,10 @@ export class Dispatcher {
         continue;
       }
       // A resolved alert joins only the groups that still owe a notification for it.
-      groups.restore(alert, fingerprint, (group) => {
-        if (previous?.get(group.id)?.alerts.has(fingerprint) === true) return true;
-        if (state.openings.get(group.id) === undefined) return this.#showsFiring(group, alert);
-        const hash = alertHash(alert.labels);
-        return this.#targetKeys(group).some((key) => mayShowFiring(this.#context.log.known(key), hash));
-      });
+      const wasIn = ({ id }: GroupRef): boolean => previous?.get(id)?.alerts.has(fingerprint) === true;
+      groups.restore(alert, fingerprint, (group) => wasIn(group) || this.#mayShowFiring(group, alert));
     }
-    state.setGrouping({ groups, inhibitor, showsFiring: (group, alert) => this.#showsFiring(group, alert) }, nowMs);
+    state.setGrouping({ groups, inhibitor, mayShowFiring: (group, alert) => this.#mayShowFiring(group, alert) }, nowMs);
     for (const { id } of groups.values()) this.#startTimer(id);
   }
 
@@ -426,8 +422,9 @@ export class Dispatcher {
     }
   }
 
-  #showsFiring(group: GroupRef, { labels }: Alert): boolean {
-    return this.#targetKeys(group).some((key) => this.#context.log.known(key).entry?.firing.has(alertHash(labels)));
+  #mayShowFiring(group: GroupRef, { labels }: Alert): boolean {
+    const hash = alertHash(labels);
+    return this.#targetKeys(group).some((key) => mayShowFiring(this.#context.log.known(key), hash));
   }
 
   #owns(group: Group): boolean {

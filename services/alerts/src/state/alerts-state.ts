@@ -22,8 +22,8 @@ import { Outbox } from './outbox.ts';
 export interface Grouping {
   readonly groups: GroupTable;
   readonly inhibitor: Inhibitor;
-  /** Checks whether a receiver of the group was last told that the alert fires. */
-  readonly showsFiring?: (group: GroupRef, alert: Alert) => boolean;
+  /** Checks whether a receiver of the group was last notified that the alert fires, or may have been. */
+  readonly mayShowFiring?: (group: GroupRef, alert: Alert) => boolean;
 }
 
 /** A group needs a timer because it `opened`, or its timer is `stale` because its ticks moved or it ended. */
@@ -174,11 +174,11 @@ export class AlertsState {
    */
   collect(nowMs: number): readonly TimerChange[] {
     if (this.#grouping === undefined) return [];
-    const { groups, showsFiring } = this.#grouping;
+    const { groups, mayShowFiring } = this.#grouping;
     this.openings.forgetEnded(nowMs - ENDED_MS);
     const orphans = new Set([...this.openings.ids()].filter((id) => groups.get(id) === undefined));
     const isOwed = (group: GroupRef, alert: Alert): boolean =>
-      orphans.has(group.id) && showsFiring?.(group, alert) === true;
+      orphans.has(group.id) && mayShowFiring?.(group, alert) === true;
     const changes = orphans.size > 0 ? this.#restoreResolved(isOwed, nowMs) : [];
     // A group whose opening has just been read may yet get the alerts that have ended since, and owe their resolution.
     let settledMs = nowMs;
@@ -294,7 +294,7 @@ export class AlertsState {
     // After a start without the log, only the notification log shows which those are.
     const isAwaited = (group: GroupRef): boolean =>
       this.openings.get(group.id) !== undefined ||
-      (before === undefined && grouping.showsFiring?.(group, alert) === true);
+      (before === undefined && grouping.mayShowFiring?.(group, alert) === true);
     const restored = grouping.groups.restore(alert, fingerprint, isAwaited);
     return this.#opened(restored, atMs);
   }

@@ -1,17 +1,21 @@
 // Both instances are killed just after a page, while the log is away. The alert ends before or soon after they return.
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed } from '@tandem/testing';
 
 import { MemoryDisk, routesWith, story } from './bad-day.ts';
 import { type Process, SENT, SimulatedCluster } from './simulated-cluster.ts';
 
+const TOPICS = ['alerts', 'silences', 'nflog', 'members'];
 const EVALUATION_MS = 1000;
 const RESEND_MS = 4000;
 /** In these worlds the alert ends so late that its resolution looks like a repetition that has expired in a queue. */
 const LATE_ENDS = [10, 16];
 /** With this seed, the restarted instance claims a notification, and the alert expires before that instance sends it. */
 const EXPIRES_WHEN_CLAIMED = 59_102_412_014;
+/** With these, only a claim shows the page, and an instance flushes the group before it can read that claim. */
+const CLAIM_READ_LAST = [1011, 1119, 1127];
 const SEEDS = [
+  ...CLAIM_READ_LAST,
   ...LATE_ENDS,
   EXPIRES_WHEN_CLAIMED,
   ...Array.from({ length: testRuns(8) }, (_, run) => 1000 * testSeed() + run),
@@ -40,15 +44,18 @@ function startRuler(world: SimulatedCluster, alertname: string, cause: Cause, to
   evaluate();
 }
 
-test.each(SEEDS)('the receiver learns of the end, and of no other (seed %i)', async (seed) => {
+/** Returns what the receiver is told. Each instance gets each topic back within `spreadMs` of the log's return. */
+async function storyOf(seed: number, spreadMs: number): Promise<readonly string[]> {
   const random = new Random(seed);
   const world = new SimulatedCluster({
     config: routesWith('3s'),
     partitions: 1,
     receiver: () => ({ afterMs: 1000, outcome: SENT }),
   });
-  const log = { isAway: false };
-  const machines = ['a', 'b'].map((name) => ({ name, disk: new MemoryDisk(), reachable: () => !log.isAway }));
+  const machines = ['a', 'b'].map((name) => {
+    const away = new Set<string>();
+    return { name, away, disk: new MemoryDisk(), reachable: (topic: string) => !away.has(topic) };
+  });
   const startBoth = (): Process[] =>
     machines.map((machine) => world.start({ ...machine, latencyMs: random.pick([2, 50, 300, 700, 1500]) }));
   let running = startBoth();
@@ -62,16 +69,27 @@ test.each(SEEDS)('the receiver learns of the end, and of no other (seed %i)', as
   while (!['Steady fires', 'Passing fires'].every((page) => story(world).includes(page))) await world.run(5);
 
   await world.run(random.between(0, 900));
-  log.isAway = true;
+  for (const { away } of machines) for (const topic of TOPICS) away.add(topic);
   causes.Passing.endsAtMs = world.time.nowMs + random.between(0, 4000);
   for (const instance of running.splice(0)) instance.kill();
   await world.run(random.between(200, 20_000));
   const withoutLogMs = random.between(0, 14_000);
   running = startBoth();
   await world.run(withoutLogMs);
-  log.isAway = false;
-  await world.run(50_000);
+  for (const { away } of machines) {
+    for (const topic of TOPICS) world.time.after(random.between(0, spreadMs), () => void away.delete(topic));
+  }
+  await world.run(spreadMs + 50_000);
+  return story(world);
+}
 
-  expect(story(world)).toContain('Passing ends');
-  expect(story(world)).not.toContain('Steady ends');
+describe.each([
+  ['at once', 0],
+  ['one topic after another', 10_000],
+])('the log returns %s', (_how, spreadMs) => {
+  test.each(SEEDS)('the receiver learns of the end, and of no other (seed %i)', async (seed) => {
+    const told = await storyOf(seed, spreadMs);
+    expect(told).toContain('Passing ends');
+    expect(told).not.toContain('Steady ends');
+  });
 });
