@@ -4,7 +4,7 @@ import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { isCatchingUp, mayOvertake } from '../election/catch-up.ts';
 import type { ReplicaLife } from '../election/replica-life.ts';
 import type { Replicas } from '../election/replicas.ts';
-import { BATCHES_MS, BEAT_MS, DELIVERY_MS, OVERTAKEN_MS, RECENT_MS, SILENCE_MS } from './waits.ts';
+import { BATCHES_MS, BEAT_MS, DELIVERY_MS, OVERTAKEN_MS, RECENT_MS, REMOVAL_INTERVALS, SILENCE_MS } from './waits.ts';
 
 export interface MergeSettings {
   readonly windowMs: number;
@@ -136,6 +136,16 @@ export function electedClockMs(situation: Situation): number {
 /** Returns the time after which a series that has not continued is overdue. */
 export function dueMs(seenMs: number, intervalMs: number): number {
   return seenMs + (intervalMs || 0) + QUEUES_APART_MS;
+}
+
+/** Returns the time by which the stale marker of a series is due if its target was removed. */
+export function removalDueMs(seenMs: number, intervalMs: number): number {
+  return dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
+}
+
+/** Checks whether the elected replica's samples have passed that time. */
+export function isPastRemoval(situation: Situation, seenMs: number, intervalMs: number): boolean {
+  return (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) > removalDueMs(seenMs, intervalMs);
 }
 
 /** Returns for how long after its last sample a series may still be filled or ended. */

@@ -9,7 +9,7 @@ import type { Emitted } from '../output-view.ts';
 import type { Cohort, Scrape } from '../sent/cohorts.ts';
 import type { Listed } from '../sent/listed.ts';
 import type { Piece } from '../sent/piece.ts';
-import { dueMs, heldFromMs, isOwed, mayReorder, progressOf } from '../situation.ts';
+import { heldFromMs, isOwed, isPastRemoval, mayReorder, progressOf } from '../situation.ts';
 import { RECENT_MS, REMOVAL_INTERVALS } from '../waits.ts';
 import { CohortWriter, type Session } from '../write/cohort-writer.ts';
 import { reportMove } from '../write/move-report.ts';
@@ -82,8 +82,7 @@ export class CohortDecision {
     const { source, lastMs, seenMs, intervalMs } = this.#emitted;
     if (source !== situation.elected || mayReorder(situation, source)) return false;
     const isContinued = (this.#cohort.copies.get(source)?.at(-1)?.timeMs ?? -Infinity) > lastMs;
-    const reachedMs = progressOf(situation, source)?.reachedMs ?? -Infinity;
-    return !isContinued && reachedMs > dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
+    return !isContinued && isPastRemoval(situation, seenMs, intervalMs);
   }
 
   /** Returns whether the cohort then waits for time to pass. */

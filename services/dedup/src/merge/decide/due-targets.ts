@@ -7,8 +7,7 @@ import type { Evidence } from '../evidence/evidence.ts';
 import type { Moment } from '../moment.ts';
 import { medianOf, type OutputView } from '../output-view.ts';
 import type { Stock } from '../sent/inventory.ts';
-import { dueMs, electedClockMs, progressOf } from '../situation.ts';
-import { REMOVAL_INTERVALS } from '../waits.ts';
+import { dueMs, electedClockMs, progressOf, removalDueMs } from '../situation.ts';
 
 /** A standby's scrape counts as its current one for this long, which covers the waits of the table. */
 const CURRENT_MS = 2 * QUEUES_APART_MS;
@@ -85,7 +84,7 @@ function hasOverdueSeries(target: EmittedTarget, view: OutputView): boolean {
     const ownMs = table.intervalMs(row);
     const intervalMs = ownMs || (sharedMs ??= usualIntervalMs(target, view));
     const lateMs = dueMs(seenMs, intervalMs);
-    const silentMs = dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
+    const silentMs = removalDueMs(seenMs, intervalMs);
     if (clockMs <= silentMs) target.isSilent = false;
     if (clockMs > silentMs + QUEUES_APART_MS) continue;
     watchFromMs = Math.min(watchFromMs, lateMs);

@@ -3,8 +3,7 @@ import { HOLE_INTERVALS, QUEUES_APART_MS } from '@tandem/prometheus/series';
 
 import { JITTER, shortestStepMs, USUAL_SPREAD } from '../evidence/pace.ts';
 import type { Copies, Scrape } from '../sent/cohorts.ts';
-import { dueMs, electedClockMs, progressOf } from '../situation.ts';
-import { REMOVAL_INTERVALS } from '../waits.ts';
+import { electedClockMs, isPastRemoval, removalDueMs } from '../situation.ts';
 import type { Facts, Offer } from './offers.ts';
 
 /** Leaves out the offers of the standbys that do not show that the elected replica lacks anything. */
@@ -19,11 +18,10 @@ function isProven(facts: Facts, offer: Offer): boolean {
     if (signs.report === 'failing' && !signs.isAway) return hasTwoInside(facts, offer);
     // One sample does not show when the elected replica's next is due, and two scrapes may share the standby's series.
     if (!signs.showsInterval) return false;
-    const overdueMs = dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
     // That a replica is away says nothing about a cohort that it had dropped before, perhaps for another version.
-    const hadDropped = (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) > overdueMs;
+    const hadDropped = isPastRemoval(situation, seenMs, intervalMs);
     if (signs.isAway && signs.report !== 'removed' && !hadDropped) return situation.clockMs > seenMs + intervalMs;
-    const isOverdue = electedClockMs(situation) > overdueMs;
+    const isOverdue = electedClockMs(situation) > removalDueMs(seenMs, intervalMs);
     if (!(intervalMs > 0 && isOverdue && showsSilence(facts, offer))) return false;
     if (offer.scrape.kind === 'end') return true;
     return signs.rivalOf(offer.replica) === 'none' && !isUnendedVersion(facts, offer) && !mayBeSharedUp(facts, offer);
