@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { bodiesOf, createInstance, runToEnd, SETTINGS, T0, TOPICS } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
-import { recordOf, type Request, scrapes } from './pair.ts';
+import { type Emitted, merge, recordOf, type Request, scrapes } from './pair.ts';
 
 function target(replica: string, name: string, from: number, until: number): Request[] {
   return scrapes(replica, `up@${name}`, { every: 15, from, until });
@@ -26,4 +26,26 @@ test('the watermark keeps up after the elected replica has renamed a target with
   expect(lagsMs.length).toBeGreaterThan(5);
   // It trails the previous scrape by its delay.
   expect(Math.max(...lagsMs)).toBeLessThanOrEqual(SETTINGS.watermark.delayMs + 15_000);
+});
+
+/** Checks whether a query about a second finds a series. */
+function isFound(samples: readonly Emitted[] | undefined, second: number): boolean {
+  const last = samples?.findLast(({ at }) => at <= second);
+  return last !== undefined && last.value !== 'stale' && second - last.at < 300;
+}
+
+test.each([255, 275, 320])('a renamed target never goes missing if the elected replica dies at %i s', async (death) => {
+  const output = await merge([
+    ...target('a', 'other', 3, death),
+    ...target('a', 'old', 7, 218),
+    ...target('a', 'new', 250, death),
+    ...target('b', 'other', 5, 500),
+    ...target('b', 'old', 10, 161),
+    ...target('b', 'new', 171, 500),
+  ]);
+  const namesAt = (second: number): string[] =>
+    ['old', 'new'].filter((name) => isFound(output.get(`up@${name}`), second));
+  const seconds = Array.from({ length: 400 }, (_, index) => 10 + index);
+  expect(seconds.filter((second) => namesAt(second).length === 0)).toEqual([]);
+  expect(namesAt(death)).toEqual(['new']);
 });

@@ -423,8 +423,20 @@ export class CohortDecision {
       for (const row of part.rows())
         if (view.isRunning(row) && view.table.lastMs(row) >= lastMs - QUEUES_APART_MS) series.set(row, part.piece);
     }
-    this.#writer.end(series, Math.round(lastMs + intervalMs), { ...elected, seenMs: seenMs + intervalMs }, 'orphan');
+    const afterMs = Math.max(intervalMs, this.#sourceWentOnForMs);
+    this.#writer.end(series, Math.round(lastMs + afterMs), { ...elected, seenMs: seenMs + afterMs }, 'orphan');
     this.#describe();
+  }
+
+  /**
+   * For how long the source went on sending after the cohort's last scrape, until another replica took its place. A
+   * plain tracker shows the cohort in that time, and its next version may not have begun.
+   */
+  get #sourceWentOnForMs(): number {
+    const { situation } = this.#session.moment.view;
+    const { source, lastMs, seenMs } = this.#emitted;
+    const reachedMs = progressOf(situation, source)?.reachedMs ?? -Infinity;
+    return Math.min(situation.electedFromMs - seenMs, reachedMs - lastMs);
   }
 
   async #verdictOf(comparison: Comparison): Promise<Verdict> {
