@@ -36,7 +36,7 @@ forward:
 
 # For rules and notifications, remove the # from these lines.
 #rollup:
-#  rule_files: ['/etc/tandem/*.rules.yml'] # YOURS: the same path on every machine
+#  rule_files: ['/etc/tandem/*.rules.yml'] # YOURS: the same files on every machine
 #  alerting: { enabled: true }
 #alerts:
 #  config_file: alertmanager.yml

@@ -12,7 +12,7 @@ export function spreadFindings(
     shards > 1 && by !== 'target' && spreadOf(configured, tenant, cluster).by === 'target';
   return inForce.filter(isWaiting).map(({ tenant, cluster }) => ({
     health: 'warning',
-    problem: `The cluster ${JSON.stringify(cluster)} of the tenant ${tenant} is spread by series, so the store can get a target that is mixed from two replicas.`,
+    problem: `The cluster ${JSON.stringify(cluster)} of the tenant ${tenant} is spread by series, so the store can get a scrape target that is mixed from two replicas.`,
     remedy:
       'Once all processes run this version, run "tandem topics renew". To keep it, set "by: series" in stream.spread.',
   }));

@@ -132,7 +132,7 @@ export function targetFlow(facts: Facts, target: string): JudgedFlow & { readonl
   const detail = (broken ?? failures[0])?.labels['detail'];
   const answer = detail === undefined ? '' : ` The error is: ${detail}`;
   const waits = `Its samples wait in the log. ${logLasting(facts, [target])}`.trimEnd();
-  const ifStopped = `${remedy ?? 'Check that the target answers, and read the log of forward.'} ${waits}${answer}`;
+  const ifStopped = `${remedy ?? 'Check that the store answers, and read the log of forward.'} ${waits}${answer}`;
   const isLimited = perSecond(seriesOf(facts.instances, 'tandem_forward_rate_limited_seconds_total', { target })) > 0.5;
   const faster = isLimited
     ? 'raise its queue_config.max_samples_per_second, which holds it back'
