@@ -22,7 +22,7 @@ import { Outbox } from './outbox.ts';
 export interface Grouping {
   readonly groups: GroupTable;
   readonly inhibitor: Inhibitor;
-  /** Checks whether a receiver of the group was last notified that the alert fires, or may have been. */
+  /** Checks whether the group's last notification said that the alert fires, or an instance may have sent one unrecorded. */
   readonly mayShowFiring?: (group: GroupRef, alert: Alert) => boolean;
 }
 

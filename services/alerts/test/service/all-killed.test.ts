@@ -12,7 +12,10 @@ const RESEND_MS = 4000;
 const LATE_ENDS = [10, 16];
 /** With this seed, the restarted instance claims a notification, and the alert expires before that instance sends it. */
 const EXPIRES_WHEN_CLAIMED = 59_102_412_014;
-/** With these, only a claim shows the page, and an instance flushes the group before it can read that claim. */
+/**
+ * With these seeds, the sender dies before it records its page, so the log has only its claim. A restarted instance
+ * then flushes the group before it can read that claim.
+ */
 const CLAIM_READ_LAST = [1011, 1119, 1127];
 const SEEDS = [
   ...CLAIM_READ_LAST,
@@ -44,7 +47,7 @@ function startRuler(world: SimulatedCluster, alertname: string, cause: Cause, to
   evaluate();
 }
 
-/** Returns what the receiver is told. Each instance gets each topic back within `spreadMs` of the log's return. */
+/** Returns the receiver's notifications. Each instance can reach each topic again after a random wait of up to `spreadMs`. */
 async function storyOf(seed: number, spreadMs: number): Promise<readonly string[]> {
   const random = new Random(seed);
   const world = new SimulatedCluster({

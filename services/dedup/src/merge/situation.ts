@@ -138,12 +138,12 @@ export function dueMs(seenMs: number, intervalMs: number): number {
   return seenMs + (intervalMs || 0) + QUEUES_APART_MS;
 }
 
-/** Returns the time by which the stale marker of a series is due if its target was removed. */
+/** Returns the time by which Prometheus would have sent a series' stale marker, had it removed the target. */
 export function removalDueMs(seenMs: number, intervalMs: number): number {
   return dueMs(seenMs, REMOVAL_INTERVALS * intervalMs);
 }
 
-/** Checks whether the elected replica's samples have passed that time. */
+/** Checks whether the elected replica has sent a sample that is later than `removalDueMs`. */
 export function isPastRemoval(situation: Situation, seenMs: number, intervalMs: number): boolean {
   return (progressOf(situation, situation.elected)?.reachedMs ?? -Infinity) > removalDueMs(seenMs, intervalMs);
 }

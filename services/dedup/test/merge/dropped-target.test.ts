@@ -28,7 +28,7 @@ test('the watermark keeps up after the elected replica has renamed a target with
   expect(Math.max(...lagsMs)).toBeLessThanOrEqual(SETTINGS.watermark.delayMs + 15_000);
 });
 
-/** Checks whether a query about a second finds a series. */
+/** Checks whether an instant query at a given second would return the series with these samples. */
 function isFound(samples: readonly Emitted[] | undefined, second: number): boolean {
   const last = samples?.findLast(({ at }) => at <= second);
   return last !== undefined && last.value !== 'stale' && second - last.at < 300;

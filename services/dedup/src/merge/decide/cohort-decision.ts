@@ -430,7 +430,8 @@ export class CohortDecision {
 
   /**
    * For how long the source went on sending after the cohort's last scrape, until another replica took its place. A
-   * plain tracker shows the cohort in that time, and its next version may not have begun.
+   * plain tracker's store still returns the cohort's series in that time, and the source may not yet have scraped the
+   * target under its new labels.
    */
   get #sourceWentOnForMs(): number {
     const { situation } = this.#session.moment.view;
