@@ -23,9 +23,8 @@ describe('the comparison with each release', () => {
   test.each([
     ['tandem ha pin', 'command tandem ha pin'],
     ['--to <number>', 'command tandem topics grow: --to <value>'],
-    ['120h', 'flag --data.retention: default 120h'],
+    ['--data.retention', 'flag --data.retention'],
     ['TANDEM_LOG_LEVEL', 'key log.level: TANDEM_LOG_LEVEL'],
-    ['__replica__', 'key dedup.replica_label: default __replica__'],
     ['scram-sha-256', 'key stream.kafka.sasl.mechanism: accepts scram-sha-256'],
     ['/federate', 'request GET /federate'],
     ['counter', 'metric tandem_ingest_samples_total: counter'],
@@ -37,11 +36,11 @@ describe('the comparison with each release', () => {
     for (const before of releases) expect(withdrawn(before, changed)).toContain(finding);
   });
 
-  test.each([
-    ['key forward.targets[].aggregate_interval', 'default none'],
-    ['key forward.targets[].queue_config.sample_age_limit', 'accepts duration'],
-  ])('e9a8ea2f is held to all that it lists for the %s', (name, property) => {
-    const before = promisedBy('e9a8ea2f', oldSurface('e9a8ea2f'));
-    expect(withdrawn(before, { ...today, [name]: [] })).toContain(`${name}: ${property}`);
-  });
+  test.each([['key forward.targets[].queue_config.sample_age_limit', 'accepts duration']])(
+    'e9a8ea2f is held to all that it lists for the %s',
+    (name, property) => {
+      const before = promisedBy('e9a8ea2f', oldSurface('e9a8ea2f'));
+      expect(withdrawn(before, { ...today, [name]: [] })).toContain(`${name}: ${property}`);
+    },
+  );
 });

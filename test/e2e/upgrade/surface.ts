@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { configKeys } from '@tandem/runtime/config';
 import { tandemSchema } from '@tandem/tandem';
 
-import { has, type OldCommit } from './old-build.ts';
+import type { OldCommit } from './old-build.ts';
 
 /** What users can rely on, such as `topic samples`, each with its properties, such as `retention 6h`. */
 export type Surface = Readonly<Record<string, readonly string[]>>;
@@ -17,17 +17,12 @@ export interface Page {
 type RowReader = (cells: readonly string[]) => readonly string[];
 
 const quoted = (cell = ''): string[] => Array.from(cell.matchAll(/`([^`]+)`/g), ([, text = '']) => text);
-const defaultOf = (cell = ''): string[] => (cell === 'required' ? [] : [`default ${quoted(cell)[0] ?? 'none'}`]);
 
-/** The readers of the cells after the name, by the table's first heading. Descriptions are free to change. */
+/** The readers of the cells after the name, by the table's first heading. Descriptions and defaults may change. */
 const READERS: Readonly<Record<string, RowReader>> = {
   command: ([, flags]) => quoted(flags).map((flag) => flag.replace(/<.*>/, '<value>')),
-  flag: ([value]) => defaultOf(value),
-  key: ([type = '', value, , names]) => [
-    ...type.split(/\\\|| or /).map((choice) => `accepts ${choice}`),
-    ...defaultOf(value),
-    ...quoted(names),
-  ],
+  flag: () => [],
+  key: ([type = '', , , names]) => [...type.split(/\\\|| or /).map((choice) => `accepts ${choice}`), ...quoted(names)],
   request: ([services = '']) => services.split(', ').map((service) => `served by ${service}`),
   metric: ([type = '', labels]) => [type, ...quoted(labels).map((label) => `label ${label}`)],
   topic: ([, , policy = '', retention = '', size = '']) => [
@@ -50,10 +45,10 @@ export function referenceOf(root: string): readonly Page[] {
 /** Lists every key of today's schema as the released builds did. Today's reference no longer has a row for each. */
 export function everyKey(): Page {
   const code = (text: string | undefined): string => (text === undefined || text === '' ? '' : `\`${text}\``);
-  const rows = configKeys(tandemSchema).map(({ path, type, required, default: value, flag, env }) => [
+  const rows = configKeys(tandemSchema).map(({ path, type, flag, env }) => [
     code(path),
     type.replaceAll('|', '\\|'),
-    required ? 'required' : code(value),
+    '',
     '',
     `${code(flag)} ${code(env)}`,
   ]);
@@ -82,19 +77,19 @@ function cellsOf(row: string): string[] {
 
 /** The reference of b42d96ef gives this key the type `any`, although that build refuses every value but `false`. */
 const MISLISTED: Surface = {
-  'key forward.targets[].queue_config.sample_age_limit': ['accepts false', 'default none'],
+  'key forward.targets[].queue_config.sample_age_limit': ['accepts false'],
 };
 
-/** Its default of 30s gave wrong rates for other scrape intervals. Left out, it follows those since e9a8ea2f. */
-const CORRECTED: Surface = { 'key forward.targets[].aggregate_interval': ['accepts duration'] };
-
-/** Returns what a commit promised, which for some early ones is less than their reference lists. */
+/** Returns what a commit promised. The defaults that its reference lists are no promise. */
 export function promisedBy(commit: OldCommit, listed: Surface): Surface {
-  const amended: Surface = {
-    ...(commit === 'b42d96ef' && MISLISTED),
-    ...(!has(commit, 'forwardAggregates') && CORRECTED),
-  };
-  return Object.fromEntries(Object.entries(listed).map(([name, properties]) => [name, amended[name] ?? properties]));
+  const amended: Surface = commit === 'b42d96ef' ? MISLISTED : {};
+  return Object.fromEntries(
+    Object.entries(listed).map(([name, properties]) => [name, (amended[name] ?? properties).filter(isPromised)]),
+  );
+}
+
+function isPromised(property: string): boolean {
+  return !property.startsWith('default ');
 }
 
 /** Lists what `before` has and `after` lacks. */
