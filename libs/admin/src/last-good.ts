@@ -66,13 +66,13 @@ export class LastGood<Keys> {
   }
 
   /** Reads the present files, or else the copy. @throws {Error} that of the present files, if neither is usable */
-  load<T>(keys: Keys, read: (version: FilesVersion<Keys>) => T): T {
+  load<T>(keys: Keys, read: (version: FilesVersion<Keys>) => T, readCopy = read): T {
     const present = unreadVersion(keys);
     this.refusal = undefined;
     try {
       return read(present);
     } catch (error) {
-      return this.fallBack(error, present.seen, read);
+      return this.fallBack(error, present.seen, readCopy);
     }
   }
 

@@ -82,7 +82,12 @@ export const notifierKeys = {
   external_url: url()
     .optional()
     .describe('$externalURL in templates and the base of each alert’s link. Defaults to web.external_url.'),
-  own_service: z.boolean().default(true).describe('Whether alerts go to Tandem’s own alerts service, if one runs.'),
+  own_service: z
+    .boolean()
+    .optional()
+    .describe(
+      'Whether alerts go to Tandem’s own alerts service. By default they do if one runs. Set true if it runs separately, and this file has no alerts.config_file.',
+    ),
   alertmanagers: z.array(alertmanager).default([]).describe('Alertmanagers that get the alerts, as in Prometheus.'),
   alert_relabel_configs: relabelConfigs.describe('Relabeling rules for all alerts, after the external labels.'),
   resend_delay: duration({ min: '1s', max: '1h' })

@@ -170,7 +170,7 @@ export function discoveriesOf(
 ): readonly Discovery[] {
   const context = { userAgent, environment, now: () => clock.now() };
   const others = alerting.alertmanagers.flatMap((config) => alertmanagerDiscoveries(config, context));
-  return [...(alerting.own_service ? [ownService] : []), ...others];
+  return [...(alerting.own_service === false ? [] : [ownService]), ...others];
 }
 
 /** A reload that leaves them alone must not depend on DNS answering at that moment. */

@@ -1,6 +1,6 @@
 export { type StoredNames, withStoredName } from './config/stored-names.ts';
 export { longestLookbackOf } from './files/lookback.ts';
-export { externalOf, namesAfter, readRules, type RollupRules } from './files/read-rules.ts';
+export { externalOf, namesAfter, readRules, requireDestination, type RollupRules } from './files/read-rules.ts';
 export {
   aggregatedAs,
   clusterLabelsOf,

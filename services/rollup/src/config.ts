@@ -52,8 +52,10 @@ const backfillSection = section({
 const alertingSection = section({
   enabled: z
     .boolean()
-    .default(false)
-    .describe('Whether the alerting rules of rule_files are evaluated. While it is off, they are passed over.'),
+    .optional()
+    .describe(
+      'Whether alerting rules are evaluated. By default they are, and need alerts.config_file, alertmanagers or own_service. With false, only recording rules run.',
+    ),
   max_delay: duration({ min: '1s', max: '1h' })
     .optional()
     .describe(

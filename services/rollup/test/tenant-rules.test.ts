@@ -10,7 +10,8 @@ type Rules = Readonly<Record<string, string>>;
 
 function plannerOf(rollup: object = {}): SetPlanner {
   return new SetPlanner({
-    rollup: rollupSection.parse({ alerting: { enabled: true }, ...rollup }),
+    rollup: rollupSection.parse(rollup),
+    alerts: { config_file: 'alertmanager.yml' },
     web: {},
     dedup: { cluster_label: 'cluster', names: { clusters: [], labels: [] }, overrides: [] },
     stream: { samples_retention_time: 360 * MINUTE },

@@ -56,7 +56,7 @@ describeWithBrowser('somebody on call', () => {
     await write('web.yml', { basic_auth_users: Object.fromEntries(users) });
     const config = `${SHARED_CONFIG}
 web: { config_file: web.yml, steering_users: [ops], sending_users: [sender], external_url: 'http://tandem.example/' }
-rollup: { rule_files: [rules.yml], alerting: { enabled: true } }
+rollup: { rule_files: [rules.yml] }
 alerts: { config_file: alertmanager.yml }`;
     tandem = await launchTandem({ command: 'up', dir: folder.path, config, ...as('sender') });
     cleanups.push(() => tandem.stop());

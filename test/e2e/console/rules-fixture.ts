@@ -31,7 +31,7 @@ export function launchWithRules(dir: string, groups: readonly object[] = []): Pr
     { name: HOSTILE, interval: '2s', rules: [odd] },
   ];
   writeFileSync(join(dir, 'rules.yml'), JSON.stringify({ groups: [...own, ...groups] }));
-  const config = `${SHARED_CONFIG}rollup: { rule_files: [rules.yml], unsupported: skip }`;
+  const config = `${SHARED_CONFIG}rollup: { rule_files: [rules.yml], unsupported: skip, alerting: { enabled: false } }`;
   return launchTandem({ command: 'up', dir, config });
 }
 

@@ -218,7 +218,7 @@ describeWithBrowser('the Rules page', () => {
     const { page } = browser;
     await browser.open('#/rules/why?alert=NoRequests');
     expect(await page.getByRole('status').innerText()).toContain('rollup.alerting.enabled is false');
-    const rollup = 'rollup: { rule_files: [rules.yml], unsupported: skip, alerting: { enabled: true } }';
+    const rollup = 'rollup: { rule_files: [rules.yml], unsupported: skip, alerting: { own_service: true } }';
     writeFileSync(join(dir.path, 'up.yaml'), SHARED_CONFIG + rollup);
     await tandem.process.restart();
     const isFiring = async (): Promise<boolean> => {

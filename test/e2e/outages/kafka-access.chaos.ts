@@ -217,7 +217,7 @@ ${forwardTo({ recorder: target })}
     await createAllTopics(`rollup: { rule_files: [${join(folder.path, 'rules.yml')}] }`);
     const groups = [{ name: 'paging', rules: [{ alert: 'Steady', expr: 'count(steady)' }] }];
     writeFileSync(join(folder.path, 'paging.yml'), JSON.stringify({ groups }));
-    const config = configOf('rollup').replace('[rules.yml]', '[paging.yml], alerting: { enabled: true }');
+    const config = configOf('rollup').replace('[rules.yml]', '[paging.yml], alerting: { own_service: true }');
     const webhook = await Webhook.start();
     const alerts = await launchAlertsWith({ name: 'r', webhook_configs: [{ url: webhook.url }] });
     try {

@@ -67,7 +67,7 @@ beforeEach(async () => {
   const config = `
 web: { listen_address: "127.0.0.1:0" }
 stream: { partitions: 2 }
-rollup: { rule_files: [rules.yml], alerting: { enabled: true } }
+rollup: { rule_files: [rules.yml], alerting: { enabled: true, own_service: true } }
 forward: { targets: [{ name: store, url: "${store}" }] }`;
   writeFileSync(join(folder.path, 'tandem.yaml'), config);
   writeFileSync(join(folder.path, 'rules.yml'), 'groups: [{ name: g, rules: [{ alert: Down, expr: up == 0 }] }]');

@@ -51,7 +51,7 @@ export function configure(dir: string, volume: SecretVolume, { brokers, redis, s
     stream: { driver: 'kafka', partitions: PARTITIONS, kafka },
     lease: { driver: 'redis', redis: { url: redis, password_file: volume.pathOf('redis'), tls } },
     ingest: { credentials: [{ bearer_token_file: volume.pathOf('sender'), any_tenant: true }] },
-    rollup: { rule_files: ['rules.yml'], alerting: { enabled: true } },
+    rollup: { rule_files: ['rules.yml'], alerting: { own_service: true } },
     forward: { targets: [{ name: 'store', url: store, ...http('store') }] },
   });
   writeFileSync(join(dir, 'tandem.yaml'), inProduction(own));

@@ -1,5 +1,6 @@
 import type { DeclaredNames } from '@tandem/prometheus/series';
 
+import type { AlertingConfig, AlertingKeys } from './alerting.ts';
 import type { PerClusterConfig, RuleFileKeys } from './file-keys.ts';
 import type { RuleSetKeys } from './set-keys.ts';
 import type { StoredNames } from './stored-names.ts';
@@ -12,15 +13,15 @@ export interface WithExternalUrl {
 interface RuleKeys extends RuleFileKeys, RuleSetKeys {
   readonly per_cluster: PerClusterConfig;
   readonly federate: { readonly match: readonly string[]; readonly match_limit: number };
-  readonly alerting: WithExternalUrl & {
-    readonly enabled: boolean;
-    readonly external_labels: Readonly<Record<string, string>>;
-    readonly silent_cluster: { readonly after: number; readonly hold: number };
-  };
+  readonly alerting: AlertingKeys &
+    WithExternalUrl & {
+      readonly external_labels: Readonly<Record<string, string>>;
+      readonly silent_cluster: { readonly after: number; readonly hold: number };
+    };
 }
 
 /** The part of `tandem.yaml` from which rules are planned. */
-export interface RuleConfig {
+export interface RuleConfig extends AlertingConfig {
   readonly rollup: RuleKeys;
   readonly web: WithExternalUrl;
   readonly dedup: {

@@ -1,5 +1,4 @@
 import { CommandExit } from '@tandem/admin/command-exit';
-import { counted } from '@tandem/admin/text/words';
 import { formatProblem, parseExpression } from '@tandem/promql/syntax';
 import type { External } from '@tandem/rules/alerts';
 import { LOOKBACK_MS, type PlannedGroup, ruleNameOf } from '@tandem/rules/groups';
@@ -12,6 +11,7 @@ import {
 } from '@tandem/rules/planning';
 import type { Logger } from '@tandem/runtime/telemetry';
 
+import { destinationProblem } from '../config/alerting.ts';
 import type { RuleConfig } from '../config/rule-config.ts';
 import { continueNames, namedPlanOf, type StoredNames } from '../config/stored-names.ts';
 import { refuseShortRetention } from './lookback.ts';
@@ -45,7 +45,7 @@ export function readRules(config: RuleConfig, logger: Pick<Logger, 'warn'>, long
   const groups = [...plan.groups.map(withDuplicateLeaves), ...aggregations.groups];
   refuseShortRetention(groups, stream.samples_retention_time);
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
-  warnOfAlerting(plan, logger);
+  warnOfQueries(plan, logger);
   return rulesOf(groups, plan.refused, config);
 }
 
@@ -77,14 +77,17 @@ export function rulesOf(
   return { groups, federatedOnly, skipped, external: externalOf(config) };
 }
 
-/** Says which alerting rules, or which parts of them, do not run. */
-function warnOfAlerting({ groups, queryProblems }: ReturnType<typeof planGroups>, logger: Pick<Logger, 'warn'>): void {
-  const passedOver = groups.reduce((sum, { group }) => sum + (group.passedOver ?? 0), 0);
-  if (passedOver > 0) {
-    const remedy = 'Set rollup.alerting.enabled to true to evaluate them, or keep them on the replicas.';
-    const reason = 'rollup.alerting.enabled is false';
-    logger.warn({ reason, remedy }, `passing over ${counted(passedOver, 'alerting rule')}`);
-  }
+/** @throws {CommandExit} 2 with the missing line, if the rules have alerts that would go nowhere */
+export function requireDestination(config: RuleConfig, { groups }: RollupRules): void {
+  const problem = destinationProblem(
+    config,
+    groups.map(({ group, rules }) => ({ ...group, rules: rules.map(({ rule }) => rule) })),
+  );
+  if (problem !== undefined) throw CommandExit.usage(`${problem.file}: ${problem.message}`);
+}
+
+/** Says which queries in the templates of alerting rules do not run. */
+function warnOfQueries({ queryProblems }: ReturnType<typeof planGroups>, logger: Pick<Logger, 'warn'>): void {
   for (const [rule, problems] of queryProblems) {
     for (const problem of problems) {
       logger.warn({ reason: `alert "${ruleNameOf(rule)}": ${problem}` }, 'a query in a template will yield an error');

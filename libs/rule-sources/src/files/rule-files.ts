@@ -13,6 +13,7 @@ import { readTextFile } from '@tandem/runtime/config/text-file';
 import { describeError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
+import { isAlerting } from '../config/alerting.ts';
 import type { RuleConfig } from '../config/rule-config.ts';
 import { type StoredNames, withStoredName } from '../config/stored-names.ts';
 
@@ -29,14 +30,12 @@ type FileOutcome<T> =
   | { readonly ok: false; readonly problems: ReadAggregation['refusals'] };
 
 /** Reads `rollup.rule_files`. @throws {CommandExit} 2, listing every problem */
-export function readRuleGroups(
-  { rollup, dedup, seen, storedNames }: RuleConfig,
-  logger: Pick<Logger, 'warn'>,
-): readonly RuleGroup[] {
+export function readRuleGroups(config: RuleConfig, logger: Pick<Logger, 'warn'>): readonly RuleGroup[] {
+  const { rollup, dedup, seen, storedNames } = config;
   const defaults = {
     intervalMs: rollup.evaluation_interval,
     queryOffsetMs: rollup.query_offset,
-    withAlerting: rollup.alerting.enabled,
+    withAlerting: isAlerting(config),
   };
   const groups = readAll('rule_files', rollup.rule_files, seen, (text, file) => {
     const outcome = readRuleFile(text, file, defaults);

@@ -6,6 +6,7 @@ import { type Plan, planGroups, type PlanOptions, type RuleGroup, type RuleNode 
 import { rulesReadBy } from '@tandem/rules/reads';
 import { formatDuration } from '@tandem/runtime/config';
 
+import { isAlerting } from '../config/alerting.ts';
 import type { RuleConfig } from '../config/rule-config.ts';
 import type { TenantLimits } from '../config/set-keys.ts';
 import { withStoredName } from '../config/stored-names.ts';
@@ -15,9 +16,10 @@ import { KUBERNETES, type Offer, setNameOf, type StoredSet } from '../sets/rule-
 export type SetText = Omit<Offer, 'problem'> & Pick<StoredSet, 'storedNames'>;
 
 /** Reads the groups of a set. They do not have its tenant yet. */
-export function readSet(set: SetText, { rollup, dedup }: RuleConfig): Outcome<readonly RuleGroup[]> {
+export function readSet(set: SetText, config: RuleConfig): Outcome<readonly RuleGroup[]> {
+  const { rollup, dedup } = config;
   const defaults = { intervalMs: rollup.evaluation_interval, queryOffsetMs: rollup.query_offset };
-  const outcome = readRuleFile(set.text ?? '', set.name, { ...defaults, withAlerting: rollup.alerting.enabled });
+  const outcome = readRuleFile(set.text ?? '', set.name, { ...defaults, withAlerting: isAlerting(config) });
   if (!outcome.ok) {
     // Nobody has seen the text into which a resource is turned.
     const hasLines = !set.name.startsWith(setNameOf(set.tenant, `${KUBERNETES}/`));

@@ -5,6 +5,7 @@ import { type Plan, planGroups, type PlanOptions, type RuleGroup, withDuplicateL
 import { describeError } from '@tandem/runtime/errors';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
+import { destinationProblem } from '../config/alerting.ts';
 import type { RuleConfig } from '../config/rule-config.ts';
 import type { RuleSetKeys } from '../config/set-keys.ts';
 import { refuseShortRetention } from '../files/lookback.ts';
@@ -85,6 +86,8 @@ export class SetPlanner implements Admission {
     if (Buffer.byteLength(set.text ?? '') > MAX_TEXT_BYTES) return 'it is larger than 1 MB: divide it';
     const read = readSet(set, this.#config);
     if (!read.ok) return read.error;
+    const undelivered = destinationProblem(this.#config, read.value);
+    if (undelivered !== undefined) return undelivered.message;
     const { groups, refused } = this.#planAlone(set.tenant, read.value);
     refuseShortRetention(groups, stream.samples_retention_time);
     return rollup.unsupported === 'refuse' && refused.length > 0 ? refused.map(formatRefusal).join('; ') : undefined;

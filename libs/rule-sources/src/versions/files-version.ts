@@ -5,6 +5,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { describeError } from '@tandem/runtime/errors';
 import { z } from 'zod';
 
+import { isAlerting } from '../config/alerting.ts';
 import type { RuleConfig } from '../config/rule-config.ts';
 import { STORED_NAMES } from '../config/names-schema.ts';
 
@@ -41,9 +42,10 @@ export type FilesVersion = z.infer<typeof FILES_VERSION>;
 type ReadConfig = RuleConfig & Required<Pick<RuleConfig, 'seen'>>;
 
 /** @param config one with which rules have been read */
-export function filesVersionOf({ rollup, seen }: ReadConfig, longWindowProblem: string | undefined): FilesVersion {
+export function filesVersionOf(config: ReadConfig, longWindowProblem: string | undefined): FilesVersion {
+  const { rollup, seen } = config;
   return {
-    keys: KEYS.parse(rollup),
+    keys: KEYS.parse({ ...rollup, alerting: { enabled: isAlerting(config) } }),
     files: Array.from(seen.files),
     texts: Array.from(seen.texts),
     ...(longWindowProblem !== undefined && { longWindowProblem }),

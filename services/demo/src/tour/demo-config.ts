@@ -47,7 +47,7 @@ export function demoConfig(directory: string, { sinkUrl, webhookUrl, failoverTim
     // Rules would wait for further partitions to be found idle.
     stream: { partitions: 1 },
     dedup: { update_timeout: '1s', update_timeout_jitter: '0s', failover_timeout: `${failoverTimeoutMs}ms` },
-    rollup: { rule_files: [ruleFile], alerting: { enabled: true } },
+    rollup: { rule_files: [ruleFile] },
     alerts: { config_file: alertsFile },
     forward: { targets: [{ name: 'sink', url: `${sinkUrl}/api/v1/write` }] },
   });

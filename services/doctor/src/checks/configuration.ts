@@ -2,7 +2,7 @@ import { exposureFindings } from '@tandem/access';
 import { CommandExit } from '@tandem/admin/command-exit';
 import { validateAlertsConfig } from '@tandem/alerts/setup';
 import type { Finding } from '@tandem/api/common';
-import { readRules } from '@tandem/rule-sources';
+import { readRules, requireDestination } from '@tandem/rule-sources';
 import { describeError } from '@tandem/runtime/errors';
 
 import type { Inspected } from '../installation.ts';
@@ -37,7 +37,7 @@ export async function checkConfiguration({ loaded, problems }: Inspected): Promi
     for (const problem of access.warnings) findings.push({ health: 'warning', problem, remedy: ACCESS_REMEDY });
   };
   const steps: readonly (readonly [read: () => unknown, remedy: string])[] = [
-    [() => readRules(config, { warn }), ruleRemedy],
+    [() => requireDestination(config, readRules(config, { warn })), ruleRemedy],
     [checkAlerts, alertsRemedy],
     [checkAccess, ACCESS_REMEDY],
   ];

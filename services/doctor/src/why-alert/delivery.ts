@@ -72,7 +72,7 @@ export async function traceDelivery(
     return stopped('fired', 'Tandem is catching up, and sends it if it still fires after that.');
   const labels = labelsAsSent(config, tenant)(alert.labels);
   if (labels === undefined) return stopped('dropped', 'rollup.alerting.alert_relabel_configs drops it.');
-  const { alertmanagers, own_service: hasOwn } = config.rollup.alerting;
+  const { alertmanagers, own_service: hasOwn = true } = config.rollup.alerting;
   const drops = alertmanagers.map(
     ({ alert_relabel_configs: own }) => labelsAsSent(config, tenant, own)(alert.labels) === undefined,
   );

@@ -39,6 +39,7 @@ export interface RollupConfig extends StreamConfig {
     readonly watermark_early: boolean;
     readonly watermark_patience: number;
   };
+  readonly alerts: RuleConfig['alerts'];
   readonly forward: { readonly targets: readonly AggregatingTarget[] };
   readonly web: { readonly external_url?: URL | undefined };
   readonly log: { readonly format: LogFormat };
@@ -66,14 +67,20 @@ export function ruleConfigOf({
   dedup,
   stream,
   forward,
+  alerts,
 }: RollupConfig): RuleConfig & Required<Pick<RuleConfig, 'seen'>> {
   const { backfill: _, ...planned } = rollup;
-  const { enabled, external_labels, silent_cluster } = rollup.alerting;
+  const { enabled, own_service, external_labels, silent_cluster } = rollup.alerting;
+  const alertmanagers = { length: rollup.alerting.alertmanagers.length };
   const urlOf = ({ external_url: url }: WithExternalUrl): WithExternalUrl => ({
     external_url: url && { href: url.href },
   });
   return {
-    rollup: { ...planned, alerting: { enabled, external_labels, silent_cluster, ...urlOf(rollup.alerting) } },
+    rollup: {
+      ...planned,
+      alerting: { enabled, own_service, alertmanagers, external_labels, silent_cluster, ...urlOf(rollup.alerting) },
+    },
+    alerts: { config_file: alerts.config_file },
     web: urlOf(web),
     dedup: { cluster_label: dedup.cluster_label, names: dedup.names, overrides: dedup.overrides },
     stream: { samples_retention_time: stream.samples_retention_time },

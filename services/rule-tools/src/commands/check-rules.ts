@@ -13,8 +13,6 @@ import type { CHECK_RULES } from './parameters.ts';
 /** The exit code of `promtool check rules --lint-fatal` when there are only warnings. */
 const LINT_EXIT_CODE = 3;
 
-const ALERTING_NOTE = 'Alerting rules run only with rollup.alerting.enabled: true. See docs/rules/alerting-rules.md.';
-
 /**
  * Runs `tandem check rules`. Returns 1 if Prometheus would reject a file. With `--lint-fatal`, it returns 3 if a rule
  * has a warning or cannot be computed on the stream. Alerting rules may stay on the replicas, so they count only with
@@ -55,8 +53,7 @@ function formatFiles(checked: readonly CheckedRuleFile[]): string {
   const alerting = count('alerting');
   return [
     ...checked.map(rulesReport),
-    ...(alerting > 0 ? [`${ALERTING_NOTE}\n`] : []),
-    `${counted(streamed, 'rule')} on the stream, ${refused} not, ${counted(alerting, 'alerting rule')} if enabled`,
+    `${counted(streamed, 'rule')} on the stream, ${refused} not, ${counted(alerting, 'alerting rule')}`,
   ].join('\n');
 }
 

@@ -1,21 +1,18 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import { validateAlertsConfig } from '@tandem/alerts/setup';
-import { hasRuleSets, readRules, SetPlanner } from '@tandem/rule-sources';
+import { hasRuleSets, readRules, requireDestination, SetPlanner } from '@tandem/rule-sources';
 import { printConfig } from '@tandem/runtime/config';
 import { describeErrorInLines } from '@tandem/runtime/errors';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import { loadConfig } from '../setup/config/load.ts';
-import { type TandemConfig, tandemSchema } from '../setup/config/schema.ts';
+import { tandemSchema } from '../setup/config/schema.ts';
 import { securityOf } from '../setup/security.ts';
 
 interface CheckArguments {
   readonly file: string | undefined;
   readonly print: boolean;
 }
-
-const FULL_LOG_NOTE =
-  'note: storage.when_full: a store that is down until the log is full also stops rules and other stores. Set "drop-oldest" to give up its oldest samples instead, or "refuse" to keep them.';
 
 /** Runs `tandem check config`, which also checks the files that the configuration refers to. */
 export async function checkConfig(
@@ -29,22 +26,16 @@ export async function checkConfig(
     throw CommandExit.usage(describeErrorInLines(error));
   });
   warnings.push(...(security?.warnings ?? []));
-  readRules(loaded.config, {
+  const rules = readRules(loaded.config, {
     warn: ({ reason }, message) => {
       console.error(`warning: ${message}: ${String(reason)}`);
     },
   });
+  requireDestination(loaded.config, rules);
   // A tenant's mistake does not keep Tandem from starting.
   if (hasRuleSets(loaded.config.rollup)) warnings.push(...new SetPlanner(loaded.config).problemsOfSets());
   for (const warning of warnings) console.error(`warning: ${warning}`);
-  if (!print && hasUndecidedFullLog(loaded.config)) console.error(FULL_LOG_NOTE);
   if (print) console.log(printConfig(tandemSchema, loaded.config));
   else console.log(`${loaded.file ?? 'the defaults, flags and environment'}: ok`);
   return 0;
-}
-
-/** Whether one store could stop alerting rules or other stores, and the operator has not said which matters more. */
-function hasUndecidedFullLog({ stream, storage, forward, rollup }: TandemConfig): boolean {
-  if (stream.driver !== 'embedded' || storage.when_full !== undefined) return false;
-  return forward.targets.length > (rollup.alerting.enabled ? 0 : 1);
 }

@@ -69,9 +69,13 @@ export class JobFiles {
       }
     }
     if (services.includes('rollup') && hasRollups(config)) {
-      const { planRules, ruleKeysOf } = await import('./plan-rules.ts');
+      const { planNewRules, planRules, ruleKeysOf } = await import('./plan-rules.ts');
       try {
-        this.initialRules = this.rules.load(ruleKeysOf(config), (version) => planRules(config, logger, version));
+        this.initialRules = this.rules.load(
+          ruleKeysOf(config),
+          (version) => planNewRules(config, logger, version),
+          (copy) => planRules(config, logger, copy),
+        );
       } catch (error) {
         this.#stopped.set('rollup', error);
       }

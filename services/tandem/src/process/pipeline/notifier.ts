@@ -5,6 +5,7 @@ import { type RepartitionedLog, topicName } from '@tandem/log';
 import { type Destination, Notifier, type NotifierSettings } from '@tandem/notifier';
 import { type ActiveRules, ROLLUP_METRICS } from '@tandem/rollup';
 import { tenantLabelling } from '@tandem/rollup/setup';
+import { isAlerting } from '@tandem/rule-sources/config';
 import { processBudget } from '@tandem/runtime/memory';
 import { WALL_CLOCK } from '@tandem/runtime/time';
 
@@ -73,7 +74,7 @@ export function notifierSettings({
   const own = `${isTls ? 'https' : 'http'}://${hostname()}:${(web.listen_address ?? defaultAddress).port}`;
   const labelsOf = labelsOfTenants(dedup);
   return {
-    isEnabled: alerting.enabled,
+    isEnabled: isAlerting(config),
     alerting,
     externalUrl: ((alerting.external_url ?? web.external_url)?.href ?? own).replace(/\/+$/u, ''),
     tenantHeader: ingest.tenant_header.toLowerCase(),

@@ -1,5 +1,6 @@
 import { embeddedDriverOf } from '@tandem/admin/log/embedded';
 import type { RepartitionedLog } from '@tandem/log';
+import { isAlerting } from '@tandem/rule-sources/config';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { localService, type TroubleSource } from '../trouble-pages.ts';
@@ -24,7 +25,7 @@ export function pipelinePages(options: PagesOptions): TroubleSource {
   const readsReports = isRollup || services.includes('dedup');
   const throughLog: TroubleSource['findOwn'] = async () => {
     // Kafka's ACLs let only a rollup with alerting rules write alerts.
-    if (embedded === undefined && !(isRollup && config().rollup.alerting.enabled)) return [];
+    if (embedded === undefined && !(isRollup && isAlerting(config()))) return [];
     const { findOwnService } = await import('./own-alerts-service.ts');
     return findOwnService({ log, config, isLocal: false, isExpected: false });
   };

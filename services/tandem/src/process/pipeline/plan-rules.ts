@@ -1,6 +1,6 @@
 import { type FilesVersion, unreadVersion } from '@tandem/admin/last-good';
 import { ruleConfigOf, storeSourceOf } from '@tandem/rollup/setup';
-import { readRules } from '@tandem/rule-sources';
+import { readRules, requireDestination } from '@tandem/rule-sources';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
@@ -34,4 +34,16 @@ export function planRules(
   const labels = { cluster_label, replica_label, extra_replica_labels, overrides };
   const source = { config, longWindowProblem, store: store && { ...store, labels } };
   return { rules: readRules(config, logger, longWindowProblem), source, version };
+}
+
+/**
+ * Plans the rule files as they are now. Unlike a version that is already in force, these must have a destination for
+ * their alerts.
+ *
+ * @throws {CommandExit} 2, listing every problem
+ */
+export function planNewRules(config: TandemConfig, logger: Logger, version?: FilesVersion<RuleKeys>): PlannedVersion {
+  const planned = planRules(config, logger, version);
+  requireDestination(config, planned.rules);
+  return planned;
 }

@@ -16,7 +16,7 @@ import { logRefusal } from '../refused-files.ts';
 import { RestartingRollup } from '../rollup-thread/restarting-rollup.ts';
 import { FollowedFiles } from './followed-files.ts';
 import { createNotifier } from './notifier.ts';
-import { type PlannedVersion, planRules } from './plan-rules.ts';
+import { planNewRules, type PlannedVersion, planRules } from './plan-rules.ts';
 import type { Reception } from './reception.ts';
 import { RunningRules } from './running-rules.ts';
 import type { BuiltServices, ServiceOptions } from './service-parts.ts';
@@ -34,7 +34,7 @@ export function createRollupParts(
   const { config, logger, metrics, instance, instances } = options;
   const settings = rollupSettings(config);
   const lastGood = options.files?.rules;
-  const initial = options.files?.initialRules ?? planRules(config, logger);
+  const initial = options.files?.initialRules ?? planNewRules(config, logger);
   const prefix = config.stream.kafka.topic_prefix;
   const common = { log, logger: logger.child({ component: 'rollup' }), metrics, now: Date.now };
   const room = new WindowsRoom(prefix);
@@ -130,7 +130,7 @@ export function createRollupParts(
         forward: changed.forward,
         dedup: { ...config.dedup, overrides: changed.dedup.overrides },
       };
-      const reloaded = planRules(next, logger);
+      const reloaded = planNewRules(next, logger);
       const isFirstLong = hasLongWindows(reloaded.rules.groups) && !hasLongWindows(rules.groups);
       const signal = AbortSignal.timeout(CHECK_TIMEOUT_MS);
       const others = isFirstLong || awaitsLongWindows ? await fallbackRules(next, reloaded, logger, signal) : undefined;

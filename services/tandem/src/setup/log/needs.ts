@@ -11,6 +11,7 @@ import { electorGroup } from '@tandem/dedup';
 import { TOPICS } from '@tandem/log';
 import type { Need, Needs } from '@tandem/log/embedded';
 import { forwardsRollups, hasRollups, hasRules } from '@tandem/rollup/setup';
+import { isAlerting } from '@tandem/rule-sources/config';
 
 import type { TandemConfig } from '../config/schema.ts';
 import { dedupSettings } from '../config/service-settings.ts';
@@ -83,10 +84,10 @@ export function needsOf(readers: Readers): Needs {
         return held([...rollup('rollup-merge'), ...others], 0);
       case 'rollups': {
         const { federate, alerting } = config.rollup;
-        const holdMs = alerting.enabled ? alerting.silent_cluster.hold : 0;
+        const holdMs = isAlerting(config) ? alerting.silent_cluster.hold : 0;
         const keepMs = Math.max(rulesMs, Math.max(federate.lookback, holdMs) + MARGIN_MS);
         // The notifier's offsets stay before the last snapshot of every group, which is also the state of its alerts.
-        const notifier = alerting.enabled ? rollup('rollup-notifier') : [];
+        const notifier = isAlerting(config) ? rollup('rollup-notifier') : [];
         const rest = others.filter((group) => group !== `${prefix}rollup-notifier` || running.includes(group));
         // Forward chooses its topics at its start. A target that ran with earlier rules no longer reads this one.
         if (!forwardsRollups(initial) && !hasRules(config))

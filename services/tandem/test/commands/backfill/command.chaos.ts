@@ -121,7 +121,7 @@ test('an added alert waits until rollup has filled its window from the store tha
   const ruleFile = await file('added.yml', RULES);
   const http = await file('store.yml', { authorization: { credentials: 'token' } });
   const backfill = { url: store.url, http_config_file: http };
-  const rollup = { rule_files: [ruleFile], backfill, alerting: { enabled: true } };
+  const rollup = { rule_files: [ruleFile], backfill, alerting: { own_service: true } };
   const config = { ...(await configOf('embedded')), rollup, web: { enable_lifecycle: true } };
   await run(0, 'topics', 'create', `--config.file=${await file('added.yaml', config)}`);
   const tandem = await launchTandem({ command: 'up', config: JSON.stringify(config) });

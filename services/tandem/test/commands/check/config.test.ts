@@ -33,3 +33,34 @@ describe('tandem check config', () => {
     await expect(check(file, rules)).rejects.toThrow(says);
   });
 });
+
+describe('alerting rules', () => {
+  const ALERTMANAGERS = [{ static_configs: [{ targets: ['alertmanager:9093'] }] }];
+
+  function checkAlerting(alerting: object, alerts: object = {}): Promise<number> {
+    const file = join(folder.path, 'tandem.yaml');
+    writeFileSync(file, JSON.stringify({ rollup: { rule_files: ['rules.yml'], alerting }, alerts }));
+    writeFileSync(join(folder.path, 'rules.yml'), 'groups: [{ name: g, rules: [{ alert: Down, expr: up == 0 }] }]');
+    writeFileSync(join(folder.path, 'routes.yml'), 'route: { receiver: team }\nreceivers: [{ name: team }]');
+    return checkConfig({ file, print: false }, { argv: [] });
+  }
+
+  test.each([
+    ['Tandem notifies', {}, { config_file: 'routes.yml' }],
+    ['an Alertmanager is named', { alertmanagers: ALERTMANAGERS }, {}],
+    ['the alerts service runs separately', { own_service: true }, {}],
+    ['they are turned off', { enabled: false }, {}],
+  ])('are accepted if %s', async (_when, alerting, alerts) => {
+    expect(await checkAlerting(alerting, alerts)).toBe(0);
+  });
+
+  test.each([
+    ['nothing says where their alerts go', {}, {}],
+    ['they are only enabled', { enabled: true }, {}],
+    ['their only destination is turned off', { own_service: false }, { config_file: 'routes.yml' }],
+  ])('are refused with the missing line if %s', async (_when, alerting, alerts) => {
+    await expect(checkAlerting(alerting, alerts)).rejects.toThrow(
+      /rules\.yml: group "g": its alerting rules would page nobody.*alerts: \{ config_file: /su,
+    );
+  });
+});

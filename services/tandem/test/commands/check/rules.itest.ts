@@ -65,13 +65,6 @@ describe('tandem check rules', () => {
     expect(codes).toEqual([0, 1, 0, 3, 1]);
   });
 
-  it('says once how to evaluate alerting rules, if there are any', async () => {
-    const alerts = write('cli-alerts.yml', '{groups: [{name: a, rules: [{alert: v, expr: y}]}]}');
-    const notes = async (...files: string[]): Promise<number> =>
-      (await runTandem(['check', 'rules', ...files])).output.split('rollup.alerting.enabled').length - 1;
-    expect([await notes(good, alerts), await notes(doubtful)]).toEqual([1, 0]);
-  });
-
   it('fails the lint for an unsupported alerting rule only if asked to', async () => {
     const alerts = write('cli-at.yml', '{groups: [{name: a, rules: [{alert: v, expr: y @ 5}]}]}');
     const codeOf = async (...flags: string[]): Promise<unknown> =>
@@ -95,7 +88,7 @@ describe('tandem check rules', () => {
 
   it('counts the rules, or gives them as JSON', async () => {
     const { output } = await runTandem(['check', 'rules', good, doubtful]);
-    expect(output).toContain('1 rule on the stream, 1 not, 1 alerting rule if enabled');
+    expect(output).toContain('1 rule on the stream, 1 not, 1 alerting rule');
     const json = await runTandem(['check', 'rules', '--json', doubtful]);
     expect(JSON.parse(json.output)).toMatchObject([
       {

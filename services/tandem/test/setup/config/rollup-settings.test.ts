@@ -129,11 +129,8 @@ describe('alerting rules', () => {
     return { ids: readRules(config, { warn }).groups.map(({ id }) => id), warnings };
   }
 
-  it('are counted and passed over by default, and leave the id of their group as it is without them', () => {
-    expect(read([ALERTING, RECORDING, ALERTING])).toEqual({
-      ids: read([RECORDING]).ids,
-      warnings: ['passing over 2 alerting rules: rollup.alerting.enabled is false'],
-    });
+  it('are passed over if they are disabled, and leave the id of their group as it is without them', () => {
+    expect(read([ALERTING, RECORDING, ALERTING], false)).toEqual({ ids: read([RECORDING]).ids, warnings: [] });
   });
 
   it('run once they are enabled, with a warning for a query that cannot be planned', () => {

@@ -122,7 +122,7 @@ export class Stage {
         storage: { path },
         stream: { ...stream, partitions: PARTITIONS },
         dedup: { commit_interval: '1ms', ...dedup },
-        rollup: { rule_files: [join(path, fileName)], per_cluster, alerting: { enabled: true, ...alerting } },
+        rollup: { rule_files: [join(path, fileName)], per_cluster, alerting: { own_service: true, ...alerting } },
       }),
     );
   }
