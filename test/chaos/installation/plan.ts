@@ -28,8 +28,8 @@ export type Change = 'job_name' | 'job' | 'instance' | 'label';
 
 /** The size and the pace of a run. */
 export interface Plan {
-  /** Whether Tandem has the production configuration instead of the defaults. */
-  readonly isProduction?: boolean;
+  /** Whether the log has the encoding `compact` instead of the default. */
+  readonly isCompact?: boolean;
   readonly clusters: readonly ClusterPlan[];
   /** The scrape interval of most jobs. */
   readonly intervalMs: number;

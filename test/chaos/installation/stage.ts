@@ -17,8 +17,8 @@ import {
 import { decodeBody, type SentSeries } from '../../harness/data/decode-body.ts';
 import { RecordingProxy } from '../../harness/servers/recording-proxy.ts';
 import { runAllSteps, settleAll, withCleanup } from '../../harness/stage/cleanup.ts';
+import { withCompactEncoding } from '../../harness/stage/compact-encoding.ts';
 import { FAST_DISCOVERY } from '../../harness/stage/prometheus.ts';
-import { inProduction } from '../../harness/stage/production.ts';
 import { untilSeen } from '../../harness/stage/tandem-api.ts';
 import { type Arrivals, record } from './arrivals.ts';
 import { Exporters } from './exporters.ts';
@@ -120,8 +120,8 @@ async function launchStage(plan: Plan, script: string | undefined, keep: Keep): 
   // Without this key, doctor rightly warns of an open console. An earlier build may not know it.
   const web = script === undefined ? { allowed_hosts: ['localhost'] } : undefined;
   const own = JSON.stringify({ web, dedup: plan.dedup, rollup, forward: { targets } });
-  // An earlier build may not know the keys of today's production configuration.
-  const config = plan.isProduction === true && script === undefined ? inProduction(own) : own;
+  // An earlier build may not know the encoding `compact`.
+  const config = plan.isCompact === true && script === undefined ? withCompactEncoding(own) : own;
   const tandem = keep(await launchTandem({ command: 'up', config, script }));
   const monitor = keep(await launchMonitor(tandem));
   const addresses: Addresses = { ...real, standIns: exporters.address, tandem: new URL(tandem.url).host };

@@ -4,7 +4,7 @@ export const TOLERANCE = 0.01;
 
 /** Tandem aggregates at every scrape, and has its default settings otherwise. So have the senders. */
 export const PLAN: Plan = {
-  isProduction: true,
+  isCompact: true,
   pods: 40,
   routes: 27,
   scrapeMs: 5000,

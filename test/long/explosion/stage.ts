@@ -6,7 +6,7 @@ import { acquireKafka, acquireRedis, freePort, httpOk, laneEngine, tempDir, unti
 import { docker } from '../../e2e/deploy/docker.ts';
 import { RESULTS } from '../../harness/report/report.ts';
 import { kafkaBackend } from '../../harness/stage/backend.ts';
-import { inProduction } from '../../harness/stage/production.ts';
+import { withCompactEncoding } from '../../harness/stage/compact-encoding.ts';
 import { writeRules } from '../fleet/rules.ts';
 import type { Keep } from '../fleet/stage.ts';
 import type { Destination } from './destination.ts';
@@ -67,7 +67,7 @@ function writeFiles(dir: string, plan: ExplosionPlan, destination: Destination, 
 route: { receiver: pager, group_by: ['...'], group_wait: 0s }
 receivers: [{ name: pager, webhook_configs: [{ url: '${destination.url}/pages', send_resolved: false }] }]
 `,
-    'tandem.yaml': inProduction(`${logSections}
+    'tandem.yaml': withCompactEncoding(`${logSections}
 alerts: { config_file: alertmanager.yml }
 rollup:
   rule_files: ${files}

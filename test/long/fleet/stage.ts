@@ -16,8 +16,8 @@ import { REPLICA_LABEL } from '../../harness/data/samples.ts';
 import { TcpProxy } from '../../harness/servers/tcp-proxy.ts';
 import { EMBEDDED } from '../../harness/stage/backend.ts';
 import { settleAll } from '../../harness/stage/cleanup.ts';
+import { withCompactEncoding } from '../../harness/stage/compact-encoding.ts';
 import { FAST_DISCOVERY, FAST_QUEUE } from '../../harness/stage/prometheus.ts';
-import { inProduction } from '../../harness/stage/production.ts';
 import { untilElected } from '../../harness/stage/tandem-api.ts';
 import { Cluster } from './cluster.ts';
 import { type Journal, Pager, type Side } from './journal.ts';
@@ -79,7 +79,7 @@ export async function launchStage(folder: string | undefined, journal: Journal, 
     alerting: { enabled: true, alertmanagers: [postsTo(pager.port, '/tandem')] },
   };
   const config = `${backend.config}rollup: ${JSON.stringify(rollup)}\nalerts: { config_file: alertmanager.yml }\n`;
-  const tandem = keep(await launchTandem({ command: 'up', config: inProduction(config), dir }));
+  const tandem = keep(await launchTandem({ command: 'up', config: withCompactEncoding(config), dir }));
   tandem.process.output.onLine((line) => journal.add({ kind: 'log', line }));
   const alertmanager = keep(await launchAlertmanager({ config: routing('prometheus') }));
   const ofArrived = keep(await launchAlertmanager({ name: 'arrived', config: routing('arrived') }));

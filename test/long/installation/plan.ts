@@ -5,7 +5,7 @@ const CHANGES: readonly Change[] = ['job_name', 'job', 'instance', 'label'];
 
 /** Tandem, the tracker and the senders' batches have their defaults. */
 export const LONG_PLAN: Plan = {
-  isProduction: true,
+  isCompact: true,
   clusters: [PROD, UPGRADE, AGENTS, VMAGENTS, EDGE],
   intervalMs: 15_000,
   otherIntervalsMs: [5000, 60_000, 600_000],

@@ -11,7 +11,7 @@ import {
   withoutTestVariables,
 } from '@tandem/testing';
 
-import { inProduction } from '../../harness/stage/production.ts';
+import { withCompactEncoding } from '../../harness/stage/compact-encoding.ts';
 import { USER } from './brokers.ts';
 import type { Client } from './client.ts';
 import type { SecretVolume } from './secrets.ts';
@@ -54,7 +54,7 @@ export function configure(dir: string, volume: SecretVolume, { brokers, redis, s
     rollup: { rule_files: ['rules.yml'], alerting: { own_service: true } },
     forward: { targets: [{ name: 'store', url: store, ...http('store') }] },
   });
-  writeFileSync(join(dir, 'tandem.yaml'), inProduction(own));
+  writeFileSync(join(dir, 'tandem.yaml'), withCompactEncoding(own));
   write('web.yml', {
     tls_server_config: { cert_file: volume.pathOf('server.crt'), key_file: volume.pathOf('server.key') },
   });

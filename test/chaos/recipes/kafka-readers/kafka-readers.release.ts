@@ -26,7 +26,7 @@ import { compare, NO_DIFFERENCE } from '../../../harness/judge/compare.ts';
 import { Recorder } from '../../../harness/servers/recorder.ts';
 import { redisConfig } from '../../../harness/stage/backend.ts';
 import { runAllSteps } from '../../../harness/stage/cleanup.ts';
-import { inProduction } from '../../../harness/stage/production.ts';
+import { withCompactEncoding } from '../../../harness/stage/compact-encoding.ts';
 import { FAST_QUEUE, launchReplica } from '../../../harness/stage/prometheus.ts';
 import { scrapedSamples } from '../../../harness/stage/query.ts';
 import { untilElected, untilSeen } from '../../../harness/stage/tandem-api.ts';
@@ -105,7 +105,7 @@ describeWith('real readers of a real pair, through a failover and topics grow', 
     ];
     const ruleFile = join(folder.path, 'rules.yml');
     await writeFile(ruleFile, JSON.stringify({ groups: [{ name: 'up', interval: '2s', rules: [RULE] }] }));
-    return inProduction(`
+    return withCompactEncoding(`
 rollup: { rule_files: ["${ruleFile}"] }
 stream: ${JSON.stringify({ driver: 'kafka', partitions: 2, kafka })}
 dedup: { failover_timeout: 8s, update_timeout: 1s, update_timeout_jitter: 0s }

@@ -20,8 +20,8 @@ export type PhaseName =
 
 /** The size and pace of a run. */
 export interface Plan {
-  /** Whether Tandem has the production configuration instead of the defaults. */
-  readonly isProduction?: boolean;
+  /** Whether the log has the encoding `compact` instead of the default. */
+  readonly isCompact?: boolean;
   readonly pods: number;
   /** Each route is 18 series of a pod. */
   readonly routes: number;

@@ -6,8 +6,8 @@ import { launchPrometheus, launchTandem, type Peer, prometheus3, runTandem, type
 import { REPLICA_LABEL } from '../../../harness/data/samples.ts';
 import { TcpProxy } from '../../../harness/servers/tcp-proxy.ts';
 import { runAllSteps, settleAll, withCleanup } from '../../../harness/stage/cleanup.ts';
+import { withCompactEncoding } from '../../../harness/stage/compact-encoding.ts';
 import { FAST_DISCOVERY } from '../../../harness/stage/prometheus.ts';
-import { inProduction } from '../../../harness/stage/production.ts';
 import { untilElected, untilSeen } from '../../../harness/stage/tandem-api.ts';
 import { CLUSTER, type Plan, WEB, WITHOUT } from './plan.ts';
 import { Pods } from './pods.ts';
@@ -111,7 +111,7 @@ function writeUrlOf({ url }: Pick<Peer, 'url'>): string {
 }
 
 function tandemConfig(
-  { dedup, aggregateMs, isProduction }: Plan,
+  { dedup, aggregateMs, isCompact }: Plan,
   raw: Peer,
   reduced: Peer,
   selectors: readonly string[],
@@ -122,7 +122,7 @@ function tandemConfig(
     { name: 'reduced', url: writeUrlOf(reduced), aggregate_interval: `${aggregateMs}ms`, aggregate },
   ];
   const own = JSON.stringify({ web: { enable_lifecycle: true }, dedup, forward: { targets } });
-  return isProduction === true ? inProduction(own) : own;
+  return isCompact === true ? withCompactEncoding(own) : own;
 }
 
 function replicaConfig(plan: Plan, replica: string, pods: Pods, aggregators: readonly Aggregator[]): string {

@@ -15,8 +15,8 @@ import { RecordingProxy } from '../../../harness/servers/recording-proxy.ts';
 import { StampingTarget } from '../../../harness/servers/stamping-target.ts';
 import { writeConfig } from '../../../harness/stage/backend.ts';
 import { runAllSteps, withCleanup } from '../../../harness/stage/cleanup.ts';
+import { withCompactEncoding } from '../../../harness/stage/compact-encoding.ts';
 import { forwardTo } from '../../../harness/stage/pipeline.ts';
-import { inProduction } from '../../../harness/stage/production.ts';
 import { untilElected } from '../../../harness/stage/tandem-api.ts';
 import { type Ports, scrapeConfig, type Sender, workerConfig } from './jobs.ts';
 
@@ -61,7 +61,7 @@ async function launchStage(keep: Keep): Promise<MixedStage> {
   const target = keep(await new StampingTarget().start());
   const store = keep(await launchVictoriaMetrics());
   const worker = keep(await launchPrometheus({ name: 'worker', config: JSON.stringify(workerConfig(target.port)) }));
-  const tandem = keep(await launchTandem({ command: 'up', config: inProduction(forwardTo({ store })) }));
+  const tandem = keep(await launchTandem({ command: 'up', config: withCompactEncoding(forwardTo({ store })) }));
   const ports = { target: target.port, worker: worker.port, tandem: Number(new URL(tandem.url).port) };
   const pairs = {
     prometheus: await launchPair('prometheus', tandem, ports, keep),
