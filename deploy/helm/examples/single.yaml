@@ -1,7 +1,5 @@
-# One pod on a volume, for a pair that the Prometheus Operator runs.
+# One pod on a volume.
 config:
-  dedup:
-    labels: prometheus-operator
   forward:
     targets:
       - name: victoria

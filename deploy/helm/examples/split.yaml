@@ -4,15 +4,11 @@ mode: split
 config:
   stream:
     driver: kafka
-    encoding: compact
     kafka:
       brokers: [kafka:9092]
-      replication_factor: 3
   lease:
     driver: redis
     redis: { url: redis://redis:6379 }
-  dedup:
-    labels: prometheus-operator
   forward:
     targets:
       - name: victoria

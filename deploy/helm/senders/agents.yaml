@@ -6,7 +6,7 @@ data:
   prometheus.yml: |
     global:
       scrape_interval: 15s
-      # These are the Operator's label names, which the chart's examples expect.
+      # Tandem recognises the pair by these labels, which are named as the Prometheus Operator names them.
       external_labels:
         prometheus: monitoring/agents
         prometheus_replica: ${POD_NAME}

@@ -30,7 +30,7 @@ extraObjects: []
 openShift: false
 
 # The contents of tandem.yaml. The chart sets web.listen_address and storage.path, and has its own defaults for
-# reload.poll_interval (5s), web.allowed_origins ([]) and web.external_url (the first host of the Ingress).
+# reload.poll_interval (5s) and web.external_url (the first host of the Ingress).
 # It adds the names of the Services and the Ingress to web.allowed_hosts, unless that is [], which allows all names.
 config: {}
 
@@ -158,8 +158,11 @@ sendersPort: 0
 
 # The Service that accepts remote write. All others are internal.
 service:
+  # Without sendersPort, another type also publishes the single pod's console and alerts API, which need a login.
   type: ClusterIP
   annotations: {}
+  # Set this if something in front of the Service asks for that login. Otherwise Tandem needs users.
+  loginInFront: false
 
 ingress:
   # enabled: true
@@ -170,6 +173,8 @@ ingress:
   tls: []
   # What each host serves, if it runs: the console, the alerts API, and writes (remote write and OTLP).
   expose: { console: true, alerts: true, writes: false }
+  # The console and the alerts API need a login. Set this if the ingress controller asks for it, or give Tandem users.
+  loginInFront: false
   # With sendersPort, the hosts above refuse posted alerts. These further hosts take only writes and posted alerts.
   sendersHosts: []
 
@@ -179,7 +184,8 @@ serviceAccount:
   annotations: {}
 
 probes:
-  # HTTP, HTTPS or TCP. auto is HTTP, or TCP if config.web.config_file may demand TLS or a password.
+  # HTTP, HTTPS or TCP. auto follows config.web.config_file if that is in files. It is TCP for a file in a Secret,
+  # which the chart cannot see, and if the health checks need a client certificate or a password.
   protocol: auto
   httpHeaders: []
   startup: { periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 150 }
@@ -197,7 +203,7 @@ serviceMonitor:
   # Fields of the endpoint, such as scheme, tlsConfig, basicAuth and relabelings.
   endpoint: { interval: 15s }
 
-# Gives the pods prometheus.io/scrape, port, path and scheme. The scheme is https if probes.protocol is HTTPS.
+# Gives the pods prometheus.io/scrape, port, path and scheme. The scheme is https if the probes use HTTPS.
 scrapeAnnotations: false
 
 # Tandem's own alerting rules.

@@ -2,18 +2,8 @@
 {{- define "tandem.config" -}}
 {{- $config := deepCopy .Values.config -}}
 {{- $_ := set $config "storage" (set ($config.storage | default dict) "path" "/var/lib/tandem") -}}
-{{- if and (eq .Values.mode "split") ($config.alerts).config_file -}}
-  {{- /* Unlike `tandem up`, `tandem alerts` does not drop the replica label by itself. */ -}}
-  {{- $replicaLabel := (include "tandem.haLabels" $config | fromJson).replica -}}
-  {{- $extra := ($config.dedup).extra_replica_labels | default list -}}
-  {{- $_ := set $config.alerts "drop_labels" (concat ($config.alerts.drop_labels | default list) (list $replicaLabel) $extra | uniq) -}}
-{{- end -}}
 {{- $web := dict "allowed_hosts" (include "tandem.hosts" . | fromJsonArray) -}}
 {{- with ($config.web).allowed_hosts }}{{ $_ := set $config.web "allowed_hosts" (concat $web.allowed_hosts . | uniq) }}{{ end -}}
-{{- /* An empty list would shut out the pages that the user has allowed by a pattern. */ -}}
-{{- if not (or ($config.alerts).cors_origin (contains "--web.cors.origin" (toJson .Values.alerts.pod))) -}}
-  {{- $_ := set $web "allowed_origins" list -}}
-{{- end -}}
 {{- with .Values.sendersPort }}{{ $_ := set $web "senders_listen_address" (printf ":%d" (int .)) }}{{ end -}}
 {{- if dig "expose" "console" true (.Values.ingress | default dict) -}}
   {{- with include "tandem.ingressUrl" . }}{{ $_ := set $web "external_url" . }}{{ end -}}
@@ -67,15 +57,6 @@ tandem.yaml: {{ include "tandem.config" . | b64enc | quote }}
 {{/* Takes a list of a flag's name and a value from tandem.yaml, whose ${NAME} is $(NAME) to Kubernetes. */}}
 {{- define "tandem.flag" -}}
 {{- printf "--%s=%s" (first .) (regexReplaceAll `\$\{(\w+)\}` (last .) "$$(${1})") | quote -}}
-{{- end }}
-
-{{/* Takes config. Returns the names of the cluster and replica labels as JSON. */}}
-{{- define "tandem.haLabels" -}}
-{{- $isOperator := eq (dig "dedup" "labels" "" .) "prometheus-operator" -}}
-{{- dict
-  "cluster" (dig "dedup" "cluster_label" ($isOperator | ternary "prometheus" "cluster") .)
-  "replica" (dig "dedup" "replica_label" ($isOperator | ternary "prometheus_replica" "__replica__") .)
-  | toJson -}}
 {{- end }}
 
 {{/* A JSON list of the names that lead to the pods: those of the Ingress, and each Service's in all forms. */}}

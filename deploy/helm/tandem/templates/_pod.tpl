@@ -12,7 +12,7 @@
     "prometheus.io/scrape" "true"
     "prometheus.io/port" (toString $component.port)
     "prometheus.io/path" "/metrics"
-    "prometheus.io/scheme" (eq $values.probes.protocol "HTTPS" | ternary "https" "http")
+    "prometheus.io/scheme" (eq (include "tandem.probeProtocol" $values) "HTTPS" | ternary "https" "http")
   ) -}}
 {{- end -}}
 {{- $_ := mergeOverwrite $annotations ($pod.annotations | default dict) -}}
@@ -145,9 +145,20 @@ volumeMounts:
   {{- with $pod.extraVolumeMounts }}{{ toYaml . | nindent 2 }}{{ end }}
 {{- end }}
 
-{{/* Takes the values. */}}
+{{/* Takes the values. The kubelet has neither a password nor a client certificate, so it can then only connect. */}}
 {{- define "tandem.probeProtocol" -}}
-{{- eq .probes.protocol "auto" | ternary (empty (.config.web).config_file | ternary "HTTP" "TCP") .probes.protocol -}}
+{{- $web := .config.web | default dict -}}
+{{- $file := include "tandem.webFile" . -}}
+{{- $tls := ($file | default "{}" | fromJson).tls_server_config | default dict -}}
+{{- if ne .probes.protocol "auto" -}}
+  {{- .probes.protocol -}}
+{{- else if and $web.config_file (not $file) -}}
+  TCP
+{{- else if or (hasPrefix "Require" (toString $tls.client_auth_type)) (eq (toString $web.open_health_checks) "false") -}}
+  TCP
+{{- else -}}
+  {{- or $tls.cert_file $tls.cert | empty | ternary "HTTP" "HTTPS" -}}
+{{- end -}}
 {{- end }}
 
 {{/* Takes the values. Only readiness depends on the log, so an outage of Kafka restarts nothing. */}}

@@ -40,6 +40,8 @@
   {{- end -}}
 {{- end -}}
 
+{{- include "tandem.requireLogin" . -}}
+
 {{- $partitions := include "tandem.partitions" . | int -}}
 {{- range include "tandem.components" . | fromJsonArray -}}
   {{- if eq (int .sendersPort) (int .port) }}{{ fail (printf "sendersPort is already the port of %s" .name) }}{{ end -}}

@@ -82,7 +82,11 @@ describeWith('the Helm chart', () => {
 
   test.each<[string, object, string]>([
     ['web.external_url', { config: EXTERNAL }, 'https://example.org/tandem/'],
-    ['an Ingress', { ingress: { enabled: true, hosts: ['tandem.example.org'] } }, 'http://tandem.example.org/'],
+    [
+      'an Ingress',
+      { ingress: { ...ON, loginInFront: true, hosts: ['tandem.example.org'] } },
+      'http://tandem.example.org/',
+    ],
     ['no console', { config: { ...EXTERNAL, console: { mode: 'disabled' } } }, ''],
     ['an address from a variable', { config: { web: { external_url: 'https://${HOST}/' } } }, ''],
     ['a file of the user’s', { config: EXTERNAL, prometheusRule: { file: RULES } }, ''],

@@ -83,6 +83,11 @@ const RELEASES: readonly { example: Release['example']; has: (path: string) => b
     more: [['config.stream.partitions', 50_000]],
   },
   { example: 'single', has: (path) => /^(?:image.repository|persistence.existingClaim)$/.test(path), more: [] },
+  {
+    example: 'single',
+    has: (path) => /^(?:image.repository|service.loginInFront)$/.test(path),
+    more: [['service.type', 'LoadBalancer']],
+  },
 ];
 
 function releaseOf({ example, has, more }: (typeof RELEASES)[number], ...changes: Entry[]): Release {
@@ -104,11 +109,11 @@ describeWith('the Helm chart drops no value', () => {
       const text = await textOf(releaseOf(release));
       for (const leaf of [...dropped].filter(({ path }) => release.has(path))) {
         const { path, mark, choices } = leaf;
-        // A switch has no mark. Its last position must change the manifests, or be refused for what it would turn off.
+        // A switch has no mark. Its last position must change the manifests, or be refused for what it would do.
         const isUsed =
           choices === undefined
             ? text.includes(String(mark))
-            : text !== (await textOf(releaseOf(release, [path, choices.at(-1)])).catch(refusalToIgnore));
+            : text !== (await textOf(releaseOf(release, [path, choices.at(-1)])).catch(expectRefusal));
         if (isUsed) dropped.delete(leaf);
       }
     }
@@ -165,8 +170,8 @@ describeWith('the Helm chart drops no value', () => {
   });
 });
 
-function refusalToIgnore(error: unknown): undefined {
-  expect(String(error)).toContain('these values would be ignored');
+function expectRefusal(error: unknown): undefined {
+  expect(String(error)).toMatch(/these values would be ignored|without a login/u);
 }
 
 /** The chart adds items of its own to some lists. */

@@ -113,7 +113,7 @@ describeSingle('the pod of the Helm chart in mode single', () => {
       dedup: { update_timeout: '1s', update_timeout_jitter: '0s' },
       reload: FAST_POLLS,
     };
-    const ingress = { enabled: true, hosts: [HOST] };
+    const ingress = { enabled: true, loginInFront: true, hosts: [HOST] };
     return render({ example: 'single', values: { config, files, ingress, scrapeAnnotations: true } });
   }
 
@@ -216,7 +216,7 @@ describeSingle('the pod of the Helm chart in mode single', () => {
     expect(await statusOf('POST', '/api/v2/alerts', { host: 'other.example' })).toBe(200);
   });
 
-  test('passes its probes when every path needs a password and senders have their own port', async () => {
+  test('passes its probes when there are users, and senders have their own port', async () => {
     const sendersPort = await freePort();
     const files = { 'web.yml': `basic_auth_users: { prometheus: $2y$04$${'.'.repeat(53)} }` };
     const guarded = await start(
@@ -224,7 +224,7 @@ describeSingle('the pod of the Helm chart in mode single', () => {
       'tandem',
       1,
     );
-    expect((await fetch(`${guarded.url}/-/healthy`)).status).toBe(401);
+    expect((await fetch(`${guarded.url}/api/v1/console/views/pairs`)).status).toBe(401);
     const write = async (url: string) =>
       (await fetch(`${url}/api/v1/write`, { method: 'POST', redirect: 'manual' })).status;
     expect([await write(guarded.url), await write(`http://127.0.0.1:${sendersPort}`)]).toEqual([307, 401]);
@@ -253,7 +253,7 @@ describeSplit('the pods of the Helm chart in mode split', () => {
       config: {
         stream: {
           partitions: 2,
-          kafka: { brokers: broker.brokers, topic_prefix: prefix, replication_factor: 1, request_timeout: '60s' },
+          kafka: { brokers: broker.brokers, topic_prefix: prefix, request_timeout: '60s' },
         },
         lease: { redis: { url: leases.url, key_prefix: prefix } },
         dedup: { failover_timeout: '5m' },
@@ -263,7 +263,6 @@ describeSplit('the pods of the Helm chart in mode split', () => {
         log: { format: '${LOG_FORMAT}' },
       },
       files: { 'web.yml': 'http_server_config: { headers: { X-Frame-Options: deny } }' },
-      probes: { protocol: 'HTTP' },
       pod: { env: [{ name: 'LOG_FORMAT', value: 'json' }] },
       keda: { prometheusUrl: store.url },
       dedup: scaled,

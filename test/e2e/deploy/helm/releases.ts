@@ -43,6 +43,7 @@ export const EVERYTHING = {
   service: { type: 'LoadBalancer', annotations: { internal: 'true' } },
   ingress: {
     ...ON,
+    loginInFront: true,
     className: 'nginx',
     annotations: { 'cert-manager.io/cluster-issuer': 'acme' },
     hosts: ['tandem.example.org'],

@@ -30,12 +30,6 @@ describeWith('the Helm chart', () => {
     expect(await runHelm(['lint', '--strict'], { example })).toContain('0 chart(s) failed');
   });
 
-  test('has the alerts service drop every replica label', async () => {
-    const dedup = { labels: 'prometheus-operator', extra_replica_labels: ['site'] };
-    const manifests = await render({ example: 'split', values: { config: { dedup } } });
-    expect(configOf(manifests)).toMatchObject({ alerts: { drop_labels: ['prometheus_replica', 'site'] } });
-  });
-
   test('lets alerts start without Kafka, and adds no volume claim, which an upgrade could not', async () => {
     const workloads = workloadsOf(await render({ example: 'split' }));
     const alone = workloads.filter(({ spec }) => spec.template.spec.initContainers === undefined);

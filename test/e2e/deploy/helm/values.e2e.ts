@@ -200,7 +200,10 @@ describeWith('the values of the Helm chart', () => {
       ],
       ['the alerts API alone', 'split', { expose: { console: false } }, ['/api/v2 tandem-alerts'], undefined],
     ])('publish %s, and link to the console', async (_title, example, ingress, routes, url) => {
-      const manifests = await render({ example, values: { ingress: { ...ON, hosts, ...ingress } } });
+      const manifests = await render({
+        example,
+        values: { ingress: { ...ON, loginInFront: true, hosts, ...ingress } },
+      });
       for (const host of hosts) {
         expect(ingressRoutes(manifests, host).map(({ path, backend }) => `${path} ${backend.service.name}`)).toEqual(
           routes,
@@ -242,7 +245,7 @@ describeWith('the values of the Helm chart', () => {
     });
   });
 
-  describe('for host names and origins', () => {
+  describe('for host names', () => {
     test('allow each Service in each form, beside the user’s own names', async () => {
       const values = { clusterDomain: 'k8s.internal', config: { web: { allowed_hosts: ['lb.example.org'] } } };
       const manifests = await render({ example: 'split', values });
@@ -251,12 +254,11 @@ describeWith('the values of the Helm chart', () => {
       );
       expect(configOf(manifests).web).toEqual({
         allowed_hosts: expect.arrayContaining([...names, 'lb.example.org']),
-        allowed_origins: [],
       });
     });
 
     test('keep open what the user has opened', async () => {
-      const config = { web: { allowed_hosts: [] }, alerts: { cors_origin: 'https://karma.*' } };
+      const config = { web: { allowed_hosts: [] } };
       expect(configOf(await render({ values: { config } })).web).toEqual({ allowed_hosts: [] });
     });
   });

@@ -54,7 +54,6 @@ const ON_KAFKA = {
       partitions: 2,
       kafka: {
         brokers: ['kafka:9092'],
-        replication_factor: 1,
         request_timeout: '60s',
         tls: undefined,
         sasl: undefined,
@@ -181,8 +180,7 @@ describeWith('the pods of the production values', () => {
       }
     });
 
-    test('deliver one copy of a pair through a compact log, and answer commands', async () => {
-      await expectToServe(podOf('ingest'), '/metrics', '\ntandem_stream_writes_compact 1');
+    test('deliver one copy of a pair, and answer commands', async () => {
       await expectOneCopy(podOf('ingest'));
       await untilPasses('the election to be listed', async () => {
         expect(await podOf('ingest').exec('tandem', 'ha', 'list')).toContain('prometheus-k8s-0');
