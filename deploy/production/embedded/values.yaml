@@ -7,25 +7,18 @@ existingSecrets: [tandem-credentials]
 # Only pods of this namespace reach Tandem. Add the namespaces of other senders to networkPolicy.clients.
 networkPolicy: { enabled: true }
 
-# These two, and config.dedup.labels, are for the Prometheus Operator. Give them the labels that it selects by.
+# These two are for the Prometheus Operator. Give them the labels that it selects by.
 serviceMonitor: { enabled: true, labels: { release: kube-prometheus-stack } }
 prometheusRule: { enabled: true, labels: { release: kube-prometheus-stack } }
 
 # These sizes are for up to a million series.
 pod:
   resources: { requests: { cpu: '1', memory: 1Gi } }
-persistence: { size: 50Gi }
+persistence: { size: 200Gi }
 
 config:
   web:
     external_url: https://tandem.example.org/ # YOURS: the base of links in notifications
-  storage:
-    when_full: drop-oldest # a store that stays down loses its oldest samples, and everything else goes on
-  stream:
-    encoding: compact
-  dedup:
-    labels: prometheus-operator
-    out_of_order: pass # the store decides about a very late sample
   forward:
     targets:
       - name: main
@@ -38,6 +31,5 @@ config:
 # For rules and notifications, remove the # from these lines, and put your rule files under files.
 #  rollup:
 #    rule_files: ['*.rules.yml']
-#    alerting: { enabled: true }
 #  alerts:
 #    config_file: /etc/tandem/secrets/tandem-credentials/alertmanager.yml

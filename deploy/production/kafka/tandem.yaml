@@ -1,20 +1,15 @@
 # Tandem in production on Kafka and Redis, the same on every machine. Fill in the lines that say YOURS.
 web:
   external_url: https://tandem.example.org:9460/ # YOURS
-  allowed_hosts: [tandem.example.org] # YOURS: every name under which browsers and scrapes reach Tandem
-  allowed_origins: []
   config_file: web.yml
   steering_users: [admin]
   sending_users: [prometheus]
-  open_health_checks: true # a load balancer needs no password
 storage:
   path: /var/lib/tandem # for copies of the silences and of the last good configuration
 stream:
   driver: kafka
-  encoding: compact
   kafka:
     brokers: [kafka.example.org:9093] # YOURS
-    replication_factor: 3 # at most the number of brokers
     tls:
       enabled: true
       # ca_file: kafka-ca.crt # if the brokers have a private authority
@@ -25,8 +20,6 @@ lease:
     url: rediss://redis.example.org:6379 # YOURS
     password_file: redis.password
     # tls: { ca_file: redis-ca.crt } # if Redis has a private authority
-dedup:
-  out_of_order: pass # the store decides about a very late sample
 forward:
   targets:
     - name: main
@@ -37,7 +30,5 @@ forward:
 # For rules and notifications, remove the # from these lines.
 #rollup:
 #  rule_files: ['/etc/tandem/*.rules.yml'] # YOURS: the same files on every machine
-#  alerting: { enabled: true }
 #alerts:
 #  config_file: alertmanager.yml
-#  drop_labels: [__replica__]

@@ -7,7 +7,7 @@ existingSecrets: [tandem-credentials]
 # Only pods of this namespace reach Tandem. Add the namespaces of other senders to networkPolicy.clients.
 networkPolicy: { enabled: true }
 
-# These two, and config.dedup.labels, are for the Prometheus Operator. Give them the labels that it selects by.
+# These two are for the Prometheus Operator. Give them the labels that it selects by.
 serviceMonitor: { enabled: true, labels: { release: kube-prometheus-stack } }
 prometheusRule: { enabled: true, labels: { release: kube-prometheus-stack } }
 
@@ -22,10 +22,8 @@ config:
     external_url: https://tandem.example.org/ # YOURS: the base of links in notifications
   stream:
     driver: kafka
-    encoding: compact
     kafka:
       brokers: [kafka.example.org:9093] # YOURS
-      replication_factor: 3
       tls:
         enabled: true
         # ca_file: /etc/tandem/secrets/tandem-credentials/kafka-ca.crt # with a private authority
@@ -39,9 +37,6 @@ config:
       url: rediss://redis.example.org:6379 # YOURS
       password_file: /etc/tandem/secrets/tandem-credentials/redis.password
       # tls: { ca_file: /etc/tandem/secrets/tandem-credentials/redis-ca.crt } # with a private authority
-  dedup:
-    labels: prometheus-operator
-    out_of_order: pass # the store decides about a very late sample
   forward:
     targets:
       - name: main
@@ -54,7 +49,6 @@ config:
 # For rules and notifications, remove the # from these lines, and put your rule files under files.
 #  rollup:
 #    rule_files: ['*.rules.yml']
-#    alerting: { enabled: true }
 #  alerts:
 #    config_file: /etc/tandem/secrets/tandem-credentials/alertmanager.yml
 #rollup:

@@ -54,7 +54,6 @@ describeWith('the production tandem.yaml for Kafka', () => {
       files: { 'kafka.password': sasl?.password ?? '', 'redis.password': REDIS_PASSWORD },
       authorities: (tls?.ca ?? '') + redis.ca,
       env: {
-        TANDEM_STREAM_KAFKA_REPLICATION_FACTOR: '1',
         TANDEM_STREAM_KAFKA_REQUEST_TIMEOUT: '1m',
         // The pair sends only once, and doctor would soon find it silent.
         TANDEM_DEDUP_UPDATE_TIMEOUT: '5m',

@@ -114,11 +114,8 @@ export class ProductionSite {
     return fetch(this.#url + path, { headers, dispatcher: this.#client, ...request });
   }
 
-  /** Once the log is compact, both replicas send a sample. Returns the values that the store gets with its password. */
+  /** Both replicas send a sample. Returns the values that the store gets with its password. */
   async deliverPair(): Promise<number[]> {
-    const isCompact = async (): Promise<boolean> =>
-      (await (await this.ask('prometheus', '/metrics')).text()).includes('\ntandem_stream_writes_compact 1');
-    await until(isCompact, { what: 'the compact encoding', intervalMs: 1000 });
     const timestampsMs = [Date.now()];
     for (const [firstValue, replica] of ['a', 'b'].entries()) {
       const body = bodyOf({ metric: 'queue_length', cluster: 'team1', replica, timestampsMs, firstValue });
