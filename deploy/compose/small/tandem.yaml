@@ -1,12 +1,6 @@
 web:
   external_url: http://localhost:9460/
-  # No web page may control Tandem. List every host name under which it is reached.
-  allowed_hosts: [tandem]
-  allowed_origins: []
-# The pair identifies itself with the labels that the Prometheus Operator sets.
-dedup:
-  cluster_label: prometheus
-  replica_label: prometheus_replica
+  allowed_hosts: [tandem] # the name under which the other containers reach it
 rollup:
   rule_files: [rollups.yml]
 forward:

@@ -135,7 +135,7 @@ export async function expectOneAlert(
   });
   const endsAt = new Date(Date.now() + 3_600_000).toISOString();
   for (const [replica, url] of Object.entries(urls)) {
-    const labels = { alertname: 'Example', prometheus_replica: replica };
+    const labels = { alertname: 'Example', prometheus: CLUSTER, prometheus_replica: replica };
     await post(`${url}/api/v2/alerts`, [{ labels, annotations: { replica }, endsAt }]);
   }
   await untilPasses('one alert', async () => {
