@@ -3,7 +3,7 @@ export interface TopicSettings {
   /** Full name, prefix included. */
   readonly name: string;
   readonly partitions: number;
-  /** Defaults to the broker's setting. The embedded driver always keeps one copy. */
+  /** By default Kafka keeps three copies if it has the brokers. The embedded driver always keeps one. */
   readonly replicationFactor?: number;
   /** `delete` drops by age and bytes; `compact` keeps the newest record of each key. */
   readonly policy: 'delete' | 'compact';

@@ -252,6 +252,11 @@ export class Cluster {
     return this.#brokers.unreachable(metadataQuery([]), timeoutMs);
   }
 
+  /** Returns the node ids of the brokers that are up now. */
+  async liveBrokers(): Promise<readonly number[]> {
+    return [...this.#updateMetadata(await this.askAny(metadataQuery([]))).brokers.keys()];
+  }
+
   async racks(): Promise<ReadonlySet<string>> {
     return (await this.askAny(metadataQuery([]))).racks;
   }

@@ -4,6 +4,7 @@ import type { TopicSettings } from '../../topics.ts';
 import { retryOrFail } from '../cluster/cluster.ts';
 import { BrokerError, isTransient } from '../wire/errors.ts';
 import { type Comparison, compareTopic, isOptional, MIN_IN_SYNC, topicConfiguration } from './configuration.ts';
+import { BROKERS_FACTOR, factorsAboveDefault } from './replication-factor.ts';
 import {
   type ConfigEntry,
   describeConfig,
@@ -29,6 +30,7 @@ class NotShownError extends Error {}
 export type Alteration = { readonly outcome: 'set' } | { readonly outcome: 'fixed'; readonly message: string };
 
 type SettingFilter = (setting: string, value: string) => boolean;
+type Outcomes = ReadonlyMap<string, TopicOutcome['outcome']>;
 
 /** Creates, checks and changes Kafka topics. */
 export class KafkaTopicAdmin {
@@ -80,18 +82,38 @@ export class KafkaTopicAdmin {
     if (entries.some(isWeak)) await this.alterTopic(name, MIN_IN_SYNC, '2');
   }
 
-  /** The result leaves out the topics whose error `isTolerated`. */
+  /** Gives each topic the highest factor that the brokers take. The result leaves out those whose error `isTolerated`. */
   async #create(
     topics: readonly TopicSettings[],
     isSent: SettingFilter,
     isTolerated: (code: number) => boolean,
-  ): Promise<ReadonlyMap<string, TopicOutcome['outcome']>> {
+  ): Promise<Outcomes> {
+    let outcomes: Outcomes = new Map();
+    const left = (): readonly TopicSettings[] => topics.filter(({ name }) => !outcomes.has(name));
+    const isOpen = ({ replicationFactor }: TopicSettings): boolean => replicationFactor === undefined;
+    const factors = topics.some(isOpen)
+      ? await retryOrFail(this.#timeoutMs, 'create topics', () => factorsAboveDefault(this.#cluster))
+      : [];
+    for (const factor of factors) {
+      const tried = await this.#request(left().filter(isOpen), factor, isSent, refusesFactor);
+      outcomes = new Map([...outcomes, ...tried]);
+    }
+    return new Map([...outcomes, ...(await this.#request(left(), BROKERS_FACTOR, isSent, isTolerated))]);
+  }
+
+  /** @param factor applies to the topics that have none configured */
+  async #request(
+    topics: readonly TopicSettings[],
+    factor: number,
+    isSent: SettingFilter,
+    isTolerated: (code: number) => boolean,
+  ): Promise<Outcomes> {
     const outcomes = new Map<string, TopicOutcome['outcome']>();
     if (topics.length === 0) return outcomes;
     const requests = topics.map((settings) => ({
       topic: settings.name,
       numPartitions: settings.partitions,
-      replicationFactor: settings.replicationFactor ?? -1,
+      replicationFactor: settings.replicationFactor ?? factor,
       configEntries: Object.entries(topicConfiguration(settings))
         .filter(([name, value]) => isSent(name, value))
         .map(([name, value]) => ({ name, value })),
@@ -178,6 +200,11 @@ export class KafkaTopicAdmin {
       throw error;
     }
   }
+}
+
+/** A provider that prescribes the factor answers as it does for a setting. */
+function refusesFactor(code: number): boolean {
+  return code === INVALID_REPLICATION_FACTOR || refusesSetting(code);
 }
 
 /** Names the key that the brokers object to. A provider that prescribes the factor says so only in its text. */

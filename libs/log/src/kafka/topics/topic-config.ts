@@ -8,7 +8,7 @@ import type { Exchanges } from '../wire/messages.ts';
 
 export type TopicCluster = Pick<
   Cluster,
-  'controller' | 'askAny' | 'topic' | 'leader' | 'connection' | 'forgetTopic' | 'replication'
+  'controller' | 'askAny' | 'topic' | 'leader' | 'connection' | 'forgetTopic' | 'replication' | 'liveBrokers'
 >;
 
 export type ConfigEntry = Exchanges['DescribeConfigs']['response']['resources'][number]['configEntries'][number];

@@ -47,6 +47,7 @@ function provider(fixed: string, code: number, isMarked = false): KafkaTopicAdmi
     controller: () => Promise.resolve(broker),
     askAny: (question) => question(broker),
     connection: () => Promise.resolve(broker),
+    liveBrokers: () => Promise.resolve([]),
     forgetTopic: () => undefined,
     replication: () => Promise.resolve({ factor: 3, brokers: 3 }),
     leader: () => Promise.resolve(1),

@@ -27,6 +27,7 @@ function slowCluster(
     controller: () => Promise.resolve(broker),
     askAny: (question) => question(broker),
     connection: () => Promise.resolve(broker),
+    liveBrokers: () => Promise.resolve([]),
     forgetTopic: () => undefined,
     replication: () => Promise.resolve({ factor: 1, brokers: 1 }),
     leader: () => Promise.resolve(1),

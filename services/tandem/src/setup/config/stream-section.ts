@@ -51,7 +51,9 @@ const kafkaSection = section({
     .min(1)
     .max(32767)
     .optional()
-    .describe('Replication factor of new topics. Defaults to the broker’s setting.'),
+    .describe(
+      'Replication factor of new topics. By default it is 3, or the number of brokers if there are fewer, and at least the brokers’ own default.',
+    ),
   request_timeout: duration({ min: '1s', max: '2m' })
     .default(10_000)
     .describe('Maximum time that an append waits for the brokers before it fails.'),
