@@ -34,7 +34,7 @@ export interface RollupConfig extends StreamConfig {
     readonly names: RuleConfig['dedup']['names'];
     readonly overrides: readonly { readonly tenant: string; readonly cluster_label?: string | undefined }[];
     readonly ephemeral_clusters: readonly string[];
-    readonly forget_after: number;
+    readonly forget_after?: number | undefined;
     readonly watermark_delay: number;
     readonly watermark_early: boolean;
     readonly watermark_patience: number;

@@ -3,6 +3,8 @@ import { type TopicId, topicName } from '@tandem/log';
 import type { FederationSettings, RollupSettings } from '../settings.ts';
 import type { RollupConfig } from './rollup-config.ts';
 
+/** Nobody can retire a tenant, so its rules end this long after its last sample, unless `dedup.forget_after` is set. */
+const SILENT_TENANT_MS = 86_400_000;
 /** After this long, the clock advances the watermark of an unused partition. Prometheus retries within 5 s. */
 const IDLE_AFTER_MS = 6000;
 /** Alerts wait this long for samples, so that they are sent within 15 s. */
@@ -38,7 +40,7 @@ export function rollupSettings(config: RollupConfig): RollupSettings {
     isEarly: dedup.watermark_early,
     alertDelayMs: config.rollup.alerting.max_delay ?? (keepsWaiting ? undefined : ALERT_DELAY_MS),
     silentTenants: {
-      forMs: dedup.forget_after === 0 ? Infinity : dedup.forget_after,
+      forMs: dedup.forget_after === 0 ? Infinity : (dedup.forget_after ?? SILENT_TENANT_MS),
       defaultTenant: ingest.default_tenant,
     },
     idleAfterMs: IDLE_AFTER_MS,
