@@ -8,7 +8,7 @@ export {
   subtract,
   sumHistograms,
 } from './arithmetic.ts';
-export { bucketFraction, bucketQuantile, type ClassicBucket } from './classic-buckets.ts';
+export { bucketFraction, bucketQuantile, type ClassicBucket, classicBuckets } from './classic-buckets.ts';
 export {
   type Buckets,
   CUSTOM_BUCKETS,
