@@ -43,9 +43,8 @@ interface Passage extends ReplicaRecord {
 /** Why samples that are no repeats go to `rejects`. */
 const LATE = {
   'too-late':
-    'its samples are over an hour behind their series, or from a time that the output has from another replica',
-  'out-of-order':
-    'its samples came after newer ones; "dedup.out_of_order: pass" forwards those to a store that takes them',
+    'its samples are from a time that the output has from another replica, or over an hour late with "dedup.out_of_order: drop"',
+  'out-of-order': 'its samples came after newer ones, and "dedup.out_of_order: drop" keeps those from the stores',
 };
 
 /** Removes repeated samples from records and writes the rest to `deduped`. */
@@ -138,11 +137,14 @@ export class RecordFilter {
   ): void {
     const { tenant, pair, protocol, receivedAtMs } = headers;
     if (positions.length === 0) return;
+    // A retry removes this label, and the settings may name another by then.
+    const { replicaLabel } = bodyOf(this.#options, { record, headers }, pair !== undefined);
+    const origin = pair !== undefined && replicaLabel !== null && { pair, replicaLabel };
     const late = selectSamples({ headers, value: record.value, replicaLabel: null }, this.#options.settings, positions);
     const recordOf = ({ value, samples, minTimestampMs = 0, maxTimestampMs = 0 }: Part): LogRecord => {
       const own = { tenant, protocol, samples, receivedAtMs, span: { minTimestampMs, maxTimestampMs } };
       const encoding = encodingOf(value) === 'compact' && ({ encoding: 'compact' } as const);
-      const ofPart = encodeSamplesHeaders({ ...own, ...(pair && { pair }), ...encoding, downTargets: [] });
+      const ofPart = encodeSamplesHeaders({ ...own, ...origin, ...encoding, downTargets: [] });
       return { ...record, value, headers: ofPart };
     };
     for (const one of late.ok ? late.parts.map(recordOf) : [record]) {
@@ -154,7 +156,8 @@ export class RecordFilter {
   async #passOutOfOrder(passage: Passage, body: Body, order: RepeatTracker, samples: number): Promise<void> {
     const { record, headers, transaction, epoch } = passage;
     const source = { epoch: epoch ?? 0, replica: epoch === undefined ? '' : (headers.pair?.replica ?? '') };
-    const range = { ...source, key: tableKeyOf(record.key), unwritten: this.#unwritten() };
+    const reachedMs = order.rule === 'pass' ? (originOf(passage)?.seenMs ?? -Infinity) : -Infinity;
+    const range = { ...source, reachedMs, key: tableKeyOf(record.key), unwritten: this.#unwritten() };
     const { taken, ofOthers } = await this.#options.state.emitted.takeNew(order.undecided(), range, (sample) =>
       order.mayPass(sample),
     );

@@ -12,7 +12,7 @@ import type { OutOfOrderRule } from '../settings/output-settings.ts';
 import type { BodySamples } from './body-samples.ts';
 import type { PossibleRepeat } from './emitted-samples.ts';
 
-/** A sample is looked up, and may pass, if it is at most this much older than the newest in its series. */
+/** With the rule `drop`, a sample is looked up only if it is at most this much older than the newest in its series. */
 const OUT_OF_ORDER_WINDOW_MS = 3_600_000;
 
 /**
@@ -116,15 +116,23 @@ export class RepeatTracker {
 
   /** Has a late sample looked up in the log, unless the table shows that another replica has covered its time. */
   #doubt(row: number, sample: PositionedSample, held: HoldReason | undefined): void {
-    const { table, headers } = this.#options;
+    const { table, headers, rule } = this.#options;
     const { timestampMs } = sample;
     const isWithOtherReplica = held !== undefined;
     // The scrapes of two replicas overlap at every change. Only in a backlog may the other have lacked this one.
     if (isWithOtherReplica && headers.receivedAtMs - timestampMs <= QUEUES_APART_MS) return;
     const twinMs = headers.pair === undefined ? 0 : this.#twinMs(row, timestampMs, isWithOtherReplica);
     if (isWithOtherReplica && this.#isCoveredByLastSource(row, timestampMs, twinMs)) return;
-    if (timestampMs >= table.lastMs(row) - OUT_OF_ORDER_WINDOW_MS) {
-      this.possibleRepeats.push({ ...sample, isBehindWrongClock: false, twinMs, held });
+    const isFarBehind = timestampMs < table.lastMs(row) - OUT_OF_ORDER_WINDOW_MS;
+    if (!isFarBehind || rule === 'pass') {
+      this.possibleRepeats.push({
+        ...sample,
+        isBehindWrongClock: false,
+        isFarBehind,
+        isWithOtherReplica,
+        twinMs,
+        held,
+      });
     } else if (!isWithOtherReplica) this.tooLate.push(sample.position);
   }
 
@@ -153,6 +161,10 @@ export class RepeatTracker {
     const { ahead, headers } = this.#options;
     const behindMs = (ahead?.get(high, low) ?? -Infinity) - timestampMs;
     return behindMs > 0 && behindMs <= OUT_OF_ORDER_WINDOW_MS && !isFarAhead(timestampMs, headers.receivedAtMs);
+  }
+
+  get rule(): OutOfOrderRule {
+    return this.#options.rule;
   }
 
   /** Checks whether a sample that is out of order may be emitted. */
@@ -204,7 +216,7 @@ function halfIntervalMs([first = NaN, second = NaN, third = NaN, fourth = NaN]: 
   return Math.floor(medianMs / 2);
 }
 
-type PositionedSample = Omit<PossibleRepeat, 'isBehindWrongClock' | 'twinMs'>;
+type PositionedSample = Pick<PossibleRepeat, 'high' | 'low' | 'timestampMs' | 'position'>;
 
 interface Undecided extends PossibleRepeat {
   /** How it is counted unless it passes, if not as a repeat. */

@@ -335,10 +335,10 @@ describe('without a replica', () => {
     expect(emitted(storage)).toContain('x@60');
   });
 
-  test('what is over an hour too late goes to rejects', async () => {
+  test('what is over an hour too late is emitted out of order', async () => {
     const later = [4000, 4015, 4030, 4045].map((at) => push(at, ['x', at]));
     const storage = await run([...steady, ...later, push(4200, ['x', 45], ['y', 4200])]);
-    expect(emitted(storage)).not.toContain('x@45');
-    expect(rejected(storage)).toEqual(['x@45']);
+    expect(emitted(storage).at(-1)).toBe('x@45');
+    expect(rejected(storage)).toEqual([]);
   });
 });

@@ -55,6 +55,11 @@ describe('a sample from before the four newest of its series', () => {
     expect(await run('drop', late)).toMatchObject({ dropped: { 'out-of-order': 1 }, rejects: 1 });
   });
 
+  test('goes to rejects with the rule drop if it is over an hour late', async () => {
+    const veryLate = [...steady, request(195, ['x', -4000, 1])];
+    expect(await run('drop', veryLate)).toEqual({ output: steadyTimes, dropped: { reject: 1 }, rejects: 1 });
+  });
+
   test('is emitted with the rule pass', async () => {
     const { output, ...rest } = await run('pass', late);
     // The two samples after the hole have waited for it, and are counted again when they leave.

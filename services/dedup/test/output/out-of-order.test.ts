@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import type { ReadRequest, RecordBatch } from '@tandem/log';
 import { decodeDedupedHeaders } from '@tandem/records';
 import { createMetrics } from '@tandem/runtime/telemetry';
 import * as fc from 'fast-check';
@@ -19,7 +20,18 @@ import {
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
 
+const DAY = 86_400;
 const PASS: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides: [] } };
+
+/** Counts the passes over `deduped` that look for emitted samples. */
+class CountingLog extends SimulatedLog {
+  reads = 0;
+
+  override read(read: ReadRequest): AsyncIterable<RecordBatch> {
+    if (read.topic === TOPICS.deduped && read.isTransient === true) this.reads++;
+    return super.read(read);
+  }
+}
 
 /** Returns a request from replica a with samples of x at the given times. */
 function request(at: number, times: readonly number[], more: Partial<TestRequest> = {}): TestRequest {
@@ -44,7 +56,7 @@ async function runDedup(sent: readonly TestRequest[], settings: DedupSettings, s
 }
 
 describe('out-of-order samples', () => {
-  test('are dropped by default and counted separately from repeats', async () => {
+  test('are dropped with the rule drop, and counted separately from repeats', async () => {
     const sent = [request(10, [10]), request(30, [30]), request(31, [30, 20]), request(32, [20])];
     const { output, text } = await runDedup(sent, SETTINGS);
     expect(output).toEqual(['x@10', 'x@30']);
@@ -63,12 +75,38 @@ describe('out-of-order samples', () => {
     expect(last).toMatchObject({ samples: '2', 'source-offset': '2', epoch: '1', replica: 'a' });
   });
 
-  test('are emitted up to an hour before the newest sample of their series', async () => {
-    const { output } = await runDedup(
-      [request(3700, [10, 200, 3670, 3680, 3690, 3700]), request(3701, [99, 100, 200])],
-      PASS,
-    );
-    expect(output.slice(1)).toEqual(['~x@100']);
+  test.each([
+    ['a pair', (sent: TestRequest): TestRequest => sent],
+    ['a single sender', ({ at, samples }: TestRequest): TestRequest => ({ at, samples })],
+  ])('of %s are emitted once, however old they are', async (_, sentBy) => {
+    const late = [-40 * DAY, -9000, 99, 200];
+    const first = [request(3700, [10, 200, 3670, 3680, 3690, 3700]), request(3701, late), request(3702, late)];
+    const { storage } = await runDedup(first.map(sentBy), PASS);
+    const { output } = await runDedup([sentBy(request(3703, [...late, 3700]))], PASS, storage);
+    expect(output.slice(1)).toEqual([`~x@${-40 * DAY} x@-9000 x@99`]);
+    expect(storage.records(TOPICS.rejects)).toEqual([]);
+  });
+
+  test('from before a failover are emitted, unless the other replica has supplied them', async () => {
+    const ofB = (at: number, times: readonly number[]): TestRequest => request(at, times, { replica: 'b' });
+    const before = [request(10, [-7200, 10]), request(30, [30])];
+    const failover = [33, 48, 63, 78, 93].map((at) => ofB(at + 2, [at]));
+    const { output, storage } = await runDedup([...before, ...failover, ofB(200, [-9000, -7200, -900])], PASS);
+    expect(output.at(-1)).toBe('~x@-9000 x@-900');
+    expect(storage.records(TOPICS.rejects)).toEqual([]);
+  });
+
+  test('of a long past do not cost a pass over the log for each request', async () => {
+    const readsOf = async (requests: number): Promise<number> => {
+      const past = Array.from({ length: requests }, (_, at) => request(11 + at, [(at - 50) * DAY]));
+      const storage = new SimulatedStorage();
+      storage.append(TOPICS.samples, 0, [request(10, [10]), ...past].map(recordOf));
+      const log = new CountingLog(storage);
+      await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases(), settings: PASS }), log);
+      expect(emitted(storage)).toHaveLength(1 + requests);
+      return log.reads;
+    };
+    expect(await readsOf(30)).toBe(await readsOf(5));
   });
 
   test('are emitted once regardless of order, retries and restarts', async () => {
