@@ -13,6 +13,7 @@ import { type ClusterStatus, clusterStatus, type ShardStatus, silentPins } from 
 import { LeaseKeeper } from './clusters/lease-keeper.ts';
 import { purgeLeases } from './clusters/lease-purge.ts';
 import type { InstanceContext } from './context.ts';
+import { keptUnmissedMs } from './election/settings.ts';
 import { MergeBudget } from './merge-budget.ts';
 import { DEDUP_METRICS } from './metrics.ts';
 import { suddenGains } from './output/series-growth.ts';
@@ -141,9 +142,9 @@ export class DedupService implements Component {
         outwait(() => log.committed(settings.group, topic, partition), signal);
       return warmUp(this.#contextUntil(signal), upcoming, committed);
     }, logger);
-    const forgetAfterMs = (): number => this.#configured.settings.elections.forgetAfterMs;
+    const keptMs = (): number => keptUnmissedMs(this.#configured.settings.elections);
     const supervisor = (this.#supervisor = new Supervisor(options));
-    this.#background.push(purgeLeases({ supervisor, logger }, options.leases, forgetAfterMs, this.#stopped.signal));
+    this.#background.push(purgeLeases({ supervisor, logger }, options.leases, keptMs, this.#stopped.signal));
     options.metrics.beforeRender(() => this.#collect());
     options.metrics.beforeRead(async () => {
       metrics.settingsInfo.reset();

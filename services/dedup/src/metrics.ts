@@ -115,7 +115,7 @@ export const DEDUP_METRICS = {
   }),
   clustersForgotten: counter({
     name: 'tandem_dedup_clusters_forgotten_total',
-    help: 'Clusters deleted after being silent for dedup.forget_after.',
+    help: 'Silent clusters and other names whose state was deleted.',
   }),
   voidHeartbeats: counter({
     name: 'tandem_dedup_void_heartbeats_total',

@@ -9,7 +9,7 @@ const INTERVAL_MS = 3_600_000;
 /**
  * Removes long-expired leases of any owner until the signal aborts. Leases only inform, so this bypasses the log.
  *
- * @param afterMs returns how long ago a lease must have expired to be removed. 0 disables purging.
+ * @param afterMs returns how long ago a lease must have expired to be removed
  */
 export function purgeLeases(
   { supervisor, logger }: Pick<InstanceContext, 'logger'> & { readonly supervisor: Supervisor },
@@ -20,7 +20,7 @@ export function purgeLeases(
   const problem = 'leases of silent clusters cannot be removed, retrying in an hour';
   const times = { firstMs: FIRST_AFTER_MS, intervalMs: INTERVAL_MS };
   return supervisor.repeat({ name: 'purge leases', problem, signal }, times, async () => {
-    const leases = afterMs() === 0 ? 0 : await store.purge(afterMs());
+    const leases = await store.purge(afterMs());
     if (leases > 0) logger.info({ leases }, 'leases of silent clusters removed');
   });
 }

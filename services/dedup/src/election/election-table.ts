@@ -13,7 +13,7 @@ import {
 } from './decide.ts';
 import { admitRecord, observeRecord } from './observe-record.ts';
 import { type SettingsOf, settingsResolver } from './overrides.ts';
-import type { ElectionOverride, ElectionSettings } from './settings.ts';
+import { type ElectionOverride, type ElectionSettings, keptUnmissedMs } from './settings.ts';
 
 /** Idle clusters are swept whenever log time passes a multiple of this. */
 export const SWEEP_INTERVAL_MS = 60_000;
@@ -217,6 +217,7 @@ export class ElectionTable {
   #expiryMs(state: ClusterState): number {
     const { idleTimeoutMs, forgetAfterMs } = this.#settings;
     if (state.kind === 'elected') return state.receivedAtMs + idleTimeoutMs;
+    if (state.own === null) return state.heardAtMs + keptUnmissedMs(this.#settings);
     return forgetAfterMs > 0 ? state.heardAtMs + forgetAfterMs : Infinity;
   }
 

@@ -39,24 +39,31 @@ export interface ElectionSettings {
   readonly maxReplicas: number;
   /** The time after which a silent cluster releases its slot. */
   readonly idleTimeoutMs: number;
-  /** The time without records after which a vacant cluster is forgotten. 0 means never. */
+  /** The time without records after which a silent cluster is forgotten. With 0, it stays until it is retired. */
   readonly forgetAfterMs: number;
   readonly handover: HandoverSettings;
 }
 
-/** The defaults follow the HA tracker where it has the setting, and Mimir where it differs from Cortex. */
+/** The timeouts follow the HA tracker where it has the setting, and Mimir where it differs from Cortex. */
 export const DEFAULT_ELECTION_SETTINGS: ElectionSettings = {
   updateTimeoutMs: 15_000,
   updateTimeoutJitterMs: 5_000,
   failoverTimeoutMs: 30_000,
   learned: null,
   failoverSampleTimeoutMs: 0,
-  maxClusters: 100,
+  maxClusters: 0,
   maxReplicas: 16,
   idleTimeoutMs: 1_800_000,
-  forgetAfterMs: 86_400_000,
+  forgetAfterMs: 0,
   handover: { enabled: true, margin: 0.25, evaluations: 4, coolDownMs: 600_000 },
 };
+
+const DAY_MS = 86_400_000;
+
+/** Returns how long dedup keeps what nobody misses: an expired lease, or a silent name that has no sender of its own. */
+export function keptUnmissedMs({ forgetAfterMs }: ElectionSettings): number {
+  return forgetAfterMs > 0 ? forgetAfterMs : DAY_MS;
+}
 
 /** The failover timeout must exceed the longest announcement interval by this much. */
 export const MARGIN_MS = 1_000;

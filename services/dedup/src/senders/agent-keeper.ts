@@ -29,7 +29,7 @@ interface Entry {
   isBeingTold: boolean;
 }
 
-/** Silent agents stay for a day, so this is well above the number of clocks in a partition. */
+/** Silent agents stay until they are retired, so this is well above the number of clocks in a partition. */
 const MAX_AGENTS = 8192;
 /** A new owner counts a silence from the stored request, so it can page this much too early. */
 const STORED_EVERY_MS = 15_000;

@@ -41,10 +41,12 @@ export class ClusterLife {
     index: SeriesIndex,
   ): Departure | undefined {
     if (this.isQuietLabel(name, pair, isSilent)) return 'label';
-    if (pair.kind === 'vacant') return undefined;
+    const isEphemeral = this.#settings.isEphemeral?.(name.cluster) === true;
+    // A cluster can become vacant while Tandem is stopped, or before the operator calls it ephemeral.
+    if (pair.kind === 'vacant') return isEphemeral ? 'ephemeral' : undefined;
     const isOutlived = agent?.standing === 'sending' && this.#isOutlived(pair, agent, isSilent);
     if (isOutlived && (agent.sinceMs > aliveAtOf(pair) || goesOnUnpaired(index, name))) return 'replaced';
-    if (isSilent && this.#settings.isEphemeral?.(name.cluster) === true) return 'ephemeral';
+    if (isSilent && isEphemeral) return 'ephemeral';
     // Once all targets have ended, no further scrape is due, so only the other queues of their senders are waited for.
     const isQuiet = this.#isOverdue(pair) || this.#known.silences.nowMs > aliveAtOf(pair) + QUEUES_APART_MS;
     if (!isSilent && !isQuiet) return undefined;

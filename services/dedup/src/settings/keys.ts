@@ -111,19 +111,28 @@ export const writtenSection = section({
     .describe(
       "The distance that a standby's samples must lie past the elected replica's last record for a failover. 0s disables the check.",
     ),
-  max_clusters: z.int().default(100).describe('The maximum number of clusters per tenant. 0 means unlimited.'),
+  max_clusters: z
+    .int()
+    .default(0)
+    .describe(
+      'The maximum number of clusters per tenant. The samples of further ones are dropped, and Tandem pages. 0 means unlimited.',
+    ),
   max_replicas: z
     .int()
     .max(256)
     .default(16)
-    .describe('The maximum number of replicas per cluster. Samples from further replicas are dropped.'),
+    .describe(
+      'The number of replicas per cluster that an election chooses from. A further one is a standby until one of those is silent.',
+    ),
   idle_timeout: duration()
     .prefault('30m')
-    .describe('The log time after which a cluster whose elected replica is silent releases its max_clusters slot.'),
-  forget_after: duration()
-    .prefault('24h')
     .describe(
-      "The log time after which a silent cluster's state, lease and status are deleted. 0s keeps them forever.",
+      'The log time after which a silent cluster has no elected replica, and no longer counts towards max_clusters.',
+    ),
+  forget_after: duration()
+    .optional()
+    .describe(
+      'The log time after which a silent cluster is forgotten, which ends its page. Without it, and with 0s, a silent cluster stays until it is retired.',
     ),
   names: section({
     clusters: z
@@ -195,9 +204,9 @@ export const writtenSection = section({
     "How far back a standby's scrapes may fill a hole. If you set it, samples also wait that long for a standby that is silent or behind. 0s turns fills off, so a failover leaves a hole.",
   ),
   out_of_order: outOfOrderRule
-    .default('drop')
+    .default('pass')
     .describe(
-      'The treatment of samples that come too late to be put in order, but are not repeats. drop puts them in rejects. pass forwards those up to an hour behind their series, for stores that accept them.',
+      'The treatment of samples that come too late to be put in order, but are not repeats. pass forwards them, so that each store decides. drop puts them in rejects.',
     ),
   watermark_delay: derived(duration({ min: '10s', max: '1h' }), '70s').describe(
     "The distance by which watermarks in the deduped topic trail the newest samples. Allow 10s for the senders' shards plus the slowest scrape interval, so that watermarks wait for a failover.",

@@ -147,7 +147,7 @@ function electionSettings(config: DedupConfig): ElectionSettings {
     maxClusters: config.max_clusters,
     maxReplicas: config.max_replicas,
     idleTimeoutMs: config.idle_timeout,
-    forgetAfterMs: config.forget_after,
+    forgetAfterMs: config.forget_after ?? 0,
     handover: handoverOf(config.handover, config),
   };
 }

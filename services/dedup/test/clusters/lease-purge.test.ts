@@ -51,10 +51,9 @@ describe('leases that expired long ago', () => {
     await purge.stop();
   });
 
-  test('are kept if forgetting is disabled or the purge has stopped', async () => {
-    const { clock, store, purge, clusters } = purged(0);
+  test('are kept once the purge has stopped', async () => {
+    const { clock, store, purge, clusters } = purged(HOUR);
     await store.acquire(claim('t/c'), 1000);
-    clock.advance(100 * HOUR);
     await purge.stop();
     clock.advance(100 * HOUR);
     expect(clusters()).toEqual(['t/c']);

@@ -6,6 +6,7 @@ import { clusterRecord, isClockTick, isCommand, readHeader } from '@tandem/recor
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
+import { DEFAULT_ELECTION_SETTINGS } from '../../src/election/settings.ts';
 import { createDedup, type DedupService } from '../../src/index.ts';
 import { createInstance, recordOf, runToEnd, SETTINGS, T0, TOPICS, waitFor } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
@@ -24,13 +25,13 @@ class Site {
   #service: DedupService | undefined;
   #looks = 0;
 
-  async start(): Promise<void> {
+  async start(settings = SETTINGS): Promise<void> {
     await this.#log.createTopics(topicSettings({ prefix: '', partitions: 1 }));
     this.#service = createDedup({
       log: this.#log,
       leases: new MemoryLeaseStore(),
       topics: TOPICS,
-      settings: SETTINGS,
+      settings,
       instance: 'test',
       logger: NO_LOGGER,
       metrics: createMetrics({ version: 'test', processMetrics: false }),
@@ -238,6 +239,39 @@ test('a cluster that sends every three minutes is not silent in between, once it
   site.seenSilent.clear();
   await site.passTo(720);
   expect(site.seenSilent).not.toContain('slow');
+});
+
+describe('without forget_after, a dead cluster', () => {
+  const settings = { ...SETTINGS, elections: DEFAULT_ELECTION_SETTINGS };
+  const WEEK = 7 * 86_400;
+  const isForgotten = async (): Promise<boolean> =>
+    (await site.read(TOPICS.clusters)).some(({ value }) => value === null);
+
+  async function dieAndRestart(): Promise<void> {
+    site = new Site();
+    await site.start(settings);
+    await site.sendAt('eu', [5, 10, 15, 20]);
+    await site.passTo(90);
+    await site.leapTo(3600);
+    await site.stop();
+  }
+
+  test('is still silent after weeks and a restart', async () => {
+    await dieAndRestart();
+    await site.start(settings);
+    await site.leapTo(WEEK);
+    await site.sendAt('us', [WEEK + 10]);
+    expect(await site.silenceOf('eu')).toBeGreaterThan(60);
+    expect(await isForgotten()).toBe(false);
+  });
+
+  test('is forgotten if it is then called ephemeral', async () => {
+    await dieAndRestart();
+    await site.start({ ...settings, isEphemeral: () => true });
+    await site.passTo(3620);
+    await site.leapTo(WEEK);
+    expect(await isForgotten()).toBe(true);
+  });
 });
 
 test('a cluster alone in its partition becomes vacant and is forgotten on time, and also in a replay', async () => {

@@ -181,12 +181,15 @@ describe('ElectionTable', () => {
   });
 
   test.each([
-    [86_459_999, SETTINGS, 'vacant'],
-    [86_460_000, SETTINGS, undefined],
-    [9e12, { ...SETTINGS, forgetAfterMs: 0 }, 'vacant'],
-  ])('a sweep at %i ms keeps a vacant cluster until forget_after', (timestampMs, settings, kind) => {
-    const table = new ElectionTable(settings);
-    table.restore({ tenant: 'user', clusterId: 'user/c', state: vacate(elected('a', 60)) });
+    [7_259_999, 7_200_000, {}, 'vacant'],
+    [7_260_000, 7_200_000, {}, undefined],
+    [7_260_000, 7_200_000, { own: null }, undefined],
+    [9e12, 0, {}, 'vacant'],
+    [86_459_999, 0, { own: null }, 'vacant'],
+    [86_460_000, 0, { own: null }, undefined],
+  ])('a sweep at %i ms, with forget_after at %i ms, leaves %j as %s', (timestampMs, forgetAfterMs, hosting, kind) => {
+    const table = new ElectionTable({ ...SETTINGS, forgetAfterMs });
+    table.restore({ tenant: 'user', clusterId: 'user/c', state: { ...vacate(elected('a', 60)), ...hosting } });
     table.advance(120_000);
     table.advance(timestampMs);
     expect(table.get('user/c')?.kind).toBe(kind);

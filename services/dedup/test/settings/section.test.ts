@@ -8,9 +8,9 @@ import { readSettings, settingsDocument } from '../../src/settings/settings-docu
 const ENVIRONMENT = { prefix: 'tandem.', spread: [], maxDecodedBytes: 1000, maxRecordBytes: 2000 };
 
 describe('configuration', () => {
-  test('the defaults match the HA tracker’s', () => {
+  test('the defaults have the HA tracker’s timeouts, and drop nothing', () => {
     const config = dedupSection.parse(undefined);
-    expect(config).toMatchObject({ cluster_label: 'cluster', replica_label: '__replica__', max_clusters: 100 });
+    expect(config).toMatchObject({ cluster_label: 'cluster', replica_label: '__replica__', max_clusters: 0 });
     expect(dedupSettings(config, ENVIRONMENT)).toEqual({
       group: 'tandem.dedup',
       elections: {
@@ -19,16 +19,16 @@ describe('configuration', () => {
         failoverTimeoutMs: 30_000,
         learned: null,
         failoverSampleTimeoutMs: 0,
-        maxClusters: 100,
+        maxClusters: 0,
         maxReplicas: 16,
         idleTimeoutMs: 1_800_000,
-        forgetAfterMs: 86_400_000,
+        forgetAfterMs: 0,
         handover: { enabled: true, margin: 0.25, evaluations: 4, coolDownMs: 600_000 },
       },
       overrides: [],
       fill: { enabled: true, up: 'leader' },
       fillOverrides: [],
-      outOfOrder: { rule: 'drop', overrides: [] },
+      outOfOrder: { rule: 'pass', overrides: [] },
       watermark: { delayMs: 70_000, timeoutMs: 120_000 },
       replicaLabel: '__replica__',
       replayWindowMs: 120_000,

@@ -20,6 +20,11 @@ const VERDICTS = {
     says: 'gone silent',
     remedy: `Check that the replicas run and can reach Tandem. ${RETIRE}`,
   },
+  vacant: {
+    health: 'failing',
+    says: 'been silent for so long that no replica is elected',
+    remedy: `Start the replicas. ${RETIRE}`,
+  },
   'pinned and silent': {
     health: 'failing',
     says: 'a pinned replica that is silent, so no failover can happen',
@@ -89,11 +94,6 @@ const VERDICTS = {
     health: 'warning',
     says: 'a pin, which prevents failovers',
     remedy: 'Release the pin when it is no longer needed.',
-  },
-  vacant: {
-    health: 'warning',
-    says: 'been silent for so long that no replica is elected',
-    remedy: `Start the replicas. ${RETIRE} Otherwise it is forgotten after dedup.forget_after.`,
   },
 } as const;
 

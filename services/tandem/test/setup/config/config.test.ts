@@ -37,7 +37,7 @@ describe('the configuration', () => {
       update_timeout_jitter: 5000,
       failover_timeout: 30_000,
       failover_sample_timeout: 0,
-      max_clusters: 100,
+      max_clusters: 0,
     });
   });
 
