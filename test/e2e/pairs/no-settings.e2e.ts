@@ -17,7 +17,6 @@ import {
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-import { seriesKey } from '../../harness/data/samples.ts';
 import { LoopbackServer, serveMetrics } from '../../harness/servers/loopback-server.ts';
 import { queryMatrix } from '../../harness/stage/query.ts';
 
@@ -92,7 +91,7 @@ async function contentsOf(store: Store, untilMs: number, selector = '{job=~".+"}
   return new Map(
     found.map(({ metric, ...samples }) => {
       const { __replica__: _plain, prometheus_replica: _ofOperator, ...labels } = metric;
-      return [seriesKey(labels), samples];
+      return [JSON.stringify(Object.entries(labels).toSorted(([a], [b]) => a.localeCompare(b))), samples];
     }),
   );
 }
