@@ -42,6 +42,10 @@ export const ERROR_CATALOGUE = {
       'An instance without clustering has the --storage.path of another instance, and they would share their alerts.',
     remedy: 'Give each its own folder. If they are meant to be one cluster, remove the empty --cluster.listen-address.',
   }),
+  TANDEM_ALERTS_PEER_APART: entry('config', false, {
+    meaning: 'An instance that --cluster.peer names runs on another log, so the two would share no alerts or silences.',
+    remedy: 'Give both the same Kafka, or on one machine the same --storage.path. Otherwise remove --cluster.peer.',
+  }),
   TANDEM_ALERTS_SNAPSHOT: entry('config', false, {
     meaning: 'An Alertmanager snapshot in --storage.path cannot be read. The message gives the location.',
     remedy: 'Restore the file from a backup, or move it away to start without its silences or notification log.',
@@ -128,7 +132,7 @@ export const ERROR_CATALOGUE = {
   }),
   TANDEM_SERVER_WEB_CONFIG: entry('config', false, {
     meaning:
-      'The file in --web.config.file, or a certificate or key it refers to, is invalid or unreadable, or there are roles and it has no users.',
+      'The file in --web.config.file, or a certificate or key it refers to, is invalid or unreadable, or there are roles and it has no users, or it has several users and web.steering_users is not set.',
     remedy: 'Fix the reported problem. A running process keeps its previous web configuration.',
   }),
   TANDEM_STORAGE_PATH: entry('config', false, {
