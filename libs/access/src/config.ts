@@ -29,43 +29,45 @@ export const webSection = section({
     ),
   allowed_hosts: z
     .array(hostName)
-    .default([])
+    .optional()
     .describe(
-      'Host names under which Tandem answers, against DNS rebinding. `*.example.org` stands for all names below. IP addresses, localhost, the external URL’s host, and senders’ samples and alerts always pass. An empty list allows all names.',
+      'Further host names under which Tandem answers, against DNS rebinding. `*.example.org` stands for all names below. IP addresses, localhost, the machine’s name and the hosts of the listen address and the external URL always pass. So do samples, posted alerts, health checks and Prometheus’ scrapes. If unset, other names pass only with users or TLS. An empty list allows all names.',
     ),
   allowed_origins: z
     .array(origin)
     .optional()
     .describe(
-      'Origins of other web pages that may call the alerts API, such as https://karma.example.org. Pages of any other origin can neither read nor change anything, so [] allows none. If unset, alerts.cors_origin alone decides.',
+      'Origins of other web pages that may call the alerts API, such as https://karma.example.org. Pages of any other origin can neither read nor change anything. If unset, only those that alerts.cors_origin allows may call it.',
     ),
   config_file: filePath()
     .optional()
     .describe(
-      'File that configures TLS, users and headers, in the Prometheus exporter-toolkit format. It is reloaded when it changes.',
+      'File that configures TLS, users and headers, in the Prometheus exporter-toolkit format. It is reloaded when it changes. `tandem alerts` uses it unless --web.config.file is given.',
     ),
   steering_users: z
     .array(z.string().min(1))
     .optional()
     .describe(
-      'Users of web.config_file who may do everything. If this is set, users who are neither here nor in sending_users may only read. If unset, no user is limited to reading.',
+      'Users of web.config_file who may do everything. Nobody else may silence alerts, steer pairs or reload. It is required if there are several users, unless all are in ingest.credentials.',
     ),
   sending_users: z
     .array(z.string().min(1))
     .optional()
     .describe(
-      'Users of web.config_file who may only write samples, post alerts, and read /federate, /metrics and the health checks. The users of ingest.credentials need not be listed, and those with a tenant cannot read /metrics. Set it together with steering_users.',
+      'Users of web.config_file who may only write samples, post alerts, and read /federate, /metrics and the health checks. If it is set, users in neither list may only read. If unset, they may send and read. The users of ingest.credentials need not be listed, and those with a tenant cannot read /metrics.',
     ),
   open_health_checks: z
     .boolean()
+    .default(true)
+    .describe('Lets anybody ask /-/ready and /-/healthy without credentials. A wrong password is still refused.'),
+  open_metrics: z
+    .boolean()
     .default(false)
-    .describe(
-      'Lets a load balancer ask /-/ready and /-/healthy without a password. A wrong password is still refused.',
-    ),
+    .describe('Lets anybody read /metrics without credentials. They name tenants, clusters, rules and receivers.'),
   external_url: url()
     .optional()
     .describe(
-      'External URL of `tandem up`, used for links in notifications. A reverse proxy must strip any path in it. Defaults to the hostname and port.',
+      'External URL of Tandem, used for links in notifications. A reverse proxy must strip any path in it. `tandem alerts` uses it unless --web.external-url is given. Defaults to the hostname and port.',
     ),
   enable_lifecycle: z
     .boolean()
@@ -80,16 +82,12 @@ interface Roles {
   readonly sending_users?: readonly string[] | undefined;
 }
 
-/** Requiring both lists keeps a forgotten sender from becoming a reader, whose samples would be lost. */
 function roleProblems(web: Roles): readonly (readonly [key: string, message: string])[] {
   const { steering_users: steering, sending_users: sending } = web;
   if (steering === undefined) {
     return sending === undefined ? [] : [['steering_users', 'required with web.sending_users, and may be []']];
   }
-  if (sending === undefined) {
-    return [['sending_users', 'required with web.steering_users: list the users of Prometheus, or write []']];
-  }
-  const both = sending.filter((user) => steering.includes(user));
+  const both = (sending ?? []).filter((user) => steering.includes(user));
   return both.map((user) => ['sending_users', `${JSON.stringify(user)} is also in web.steering_users`]);
 }
 
@@ -126,7 +124,7 @@ export const tenantKeys = {
     .array(credential)
     .default([])
     .describe(
-      'Credentials that may send samples and alerts and read /federate, with their tenants. One listed several times has all those tenants and defaults to the first. If the list is empty, tenant_header is trusted from any client.',
+      'Credentials that may send samples and alerts and read /federate, with their tenants. One listed several times has all those tenants and defaults to the first. With any entry, every path but the health checks needs credentials. If the list is empty, tenant_header is trusted from any client.',
     ),
   tenant_header: z
     .string()

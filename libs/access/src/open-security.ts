@@ -1,11 +1,12 @@
+import { firstFew } from '@tandem/admin/text/words';
 import { TandemError } from '@tandem/runtime/errors';
 import type { RootLogger } from '@tandem/runtime/telemetry';
 
-import type { TenantKeys, WebSection } from './config.ts';
+import type { WebSection } from './config.ts';
 import { AccessGuard } from './guards/access-guard.ts';
 import type { WebFile } from './guards/web-file.ts';
 import { passwordThread } from './users/password-thread.ts';
-import { type AccessConfig, hasRoles, namedUsers } from './users/roles.ts';
+import { type AccessConfig, hasRoles, namedUsers, usersWithoutRole } from './users/roles.ts';
 
 /** What the process provides. */
 interface SecurityHost {
@@ -16,12 +17,12 @@ interface SecurityHost {
 
 /** Loads the TLS settings, users and tenant credentials, if any. @throws {TandemError} if a file is invalid */
 export async function openSecurity(
-  { web, ingest }: { readonly web: WebSection; readonly ingest: TenantKeys },
+  { web, ingest }: { readonly web: WebSection; readonly ingest: AccessConfig['ingest'] },
   host: SecurityHost,
-): Promise<AccessGuard | undefined> {
+): Promise<AccessGuard> {
   const source = { file: web.config_file, setting: 'web.config_file' };
   const guard = await openWebSecurity(source, { web, ingest }, host);
-  if (ingest.credentials.some(({ username }) => username !== undefined) && guard?.asksForPassword !== true) {
+  if (ingest.credentials.some(({ username }) => username !== undefined) && !guard.asksForPassword) {
     throw new TandemError(
       'TANDEM_SERVER_CREDENTIALS',
       `cannot use the users of ingest.credentials: ${lackOfUsers(source)}`,
@@ -40,20 +41,33 @@ interface WebSource {
 /**
  * Like `openSecurity`, for a process that has a web configuration of its own, in which tenants need not have users.
  *
- * @throws {TandemError} if a file is invalid, or there are roles and no users
+ * @throws {TandemError} if a file is invalid, there are roles and no users, or several users and no roles
  */
 export async function openWebSecurity(
   source: WebSource,
   access: AccessConfig,
   host: SecurityHost,
-): Promise<AccessGuard | undefined> {
+): Promise<AccessGuard> {
   const { file, routePrefix = '' } = source;
   const web = file === undefined ? undefined : await openWebFile(file, access, host);
   if (hasRoles(access) && web?.hasUsers !== true) {
     throw new TandemError('TANDEM_SERVER_WEB_CONFIG', `cannot use web.steering_users: ${lackOfUsers(source)}`);
   }
-  if (web === undefined && access.ingest.credentials.length === 0) return undefined;
+  requireSteeringUsers(access, web?.users ?? []);
   return new AccessGuard({ access, web, routePrefix });
+}
+
+/** Of several users, one is probably a person who has to silence alerts, and only the operator knows which. */
+function requireSteeringUsers(access: AccessConfig, users: readonly string[]): void {
+  const candidates = usersWithoutRole(access, users);
+  if (hasRoles(access) || users.length < 2 || candidates.length === 0) return;
+  throw new TandemError(
+    'TANDEM_SERVER_WEB_CONFIG',
+    `cannot tell who may silence alerts and steer pairs: there are several users (${firstFew(candidates, 5)}), and ` +
+      'web.steering_users is not set. Add "web: { steering_users: [NAME] }" to tandem.yaml, or set ' +
+      'TANDEM_WEB_STEERING_USERS=NAME, or give "tandem alerts" the flag --tandem.web.steering-users=NAME. ' +
+      'The other users can still send and read',
+  );
 }
 
 /** The implementation is imported only if there is a file. */

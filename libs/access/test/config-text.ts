@@ -5,7 +5,7 @@ import { tenantKeys, webSection } from '../src/config.ts';
 
 const schema = section({
   web: webSection,
-  ingest: section(tenantKeys),
+  ingest: section({ ...tenantKeys, default_tenant: z.string().default('anonymous') }),
   console: section({ mode: z.enum(['full', 'read-only']).optional() }),
 });
 

@@ -1,21 +1,75 @@
 import { hostname } from 'node:os';
 
 import { describe, expect, test } from '@jest/globals';
-import type { RequestHead } from '@tandem/runtime/server';
+import type { RequestHead, ServerSecurity, ServerTls } from '@tandem/runtime/server';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { guardEntrance } from '../src/guards/entrance.ts';
+import { type EntranceRules, guardEntrance } from '../src/guards/entrance.ts';
 import { configFromText } from './config-text.ts';
 
 type Headers = RequestHead['headers'];
 
-/** Returns the key that the refusal names, or `admitted`. */
-async function answerTo(web: string, line: string, headers: Headers, isAtSendersAddress = false): Promise<unknown> {
-  const [method = '', path = ''] = line.split(' ');
-  const request = { method, path, headers, route: path, takesSamples: path === '/api/v1/write', isAtSendersAddress };
-  const admission = await guardEntrance(configFromText(`web: { ${web} }`).web, undefined, NO_LOGGER)?.admit(request);
-  return admission?.outcome === 'refused' ? /web\.\w+/u.exec(String(admission.response.body))?.[0] : 'admitted';
+interface Surroundings {
+  readonly isAtSendersAddress?: boolean;
+  readonly rules?: EntranceRules;
+  readonly inner?: Partial<ServerSecurity>;
 }
+
+const OPEN: ServerSecurity = {
+  tls: undefined,
+  headers: () => ({}),
+  admit: ({ headers }) => ({ outcome: 'admitted', headers }),
+};
+
+/** Returns the key that the refusal names, or `admitted`. */
+async function answerTo(web: string, line: string, headers: Headers, given: Surroundings = {}): Promise<unknown> {
+  const [method = '', path = ''] = line.split(' ');
+  const { isAtSendersAddress = false, rules, inner } = given;
+  const request = { method, path, headers, route: path, takesSamples: path === '/api/v1/write', isAtSendersAddress };
+  const all = { ...configFromText(`web: { ${web} }`).web, ...rules };
+  const admission = await guardEntrance(all, { ...OPEN, ...inner }, NO_LOGGER).admit(request);
+  return admission.outcome === 'refused' ? /web\.\w+/u.exec(String(admission.response.body))?.[0] : 'admitted';
+}
+
+describe('without web.allowed_hosts', () => {
+  const host = 'other.example:9460';
+  const REFUSED = 'web.allowed_hosts';
+  const SCRAPE = { 'x-prometheus-scrape-timeout-seconds': '10' };
+
+  test.each<[string, Headers, string]>([
+    ['GET /', {}, REFUSED],
+    ['GET /api/v2/alerts', { ...SCRAPE, 'accept-encoding': 'gzip' }, REFUSED],
+    ['POST /api/v2/silences', {}, REFUSED],
+    ['POST /api/v2/alerts', { origin: `http://${host}` }, REFUSED],
+    ['POST /api/v2/alerts', { origin: 'null' }, REFUSED],
+    ['POST /api/v2/alerts', {}, 'admitted'],
+    ['POST /api/v1/write', {}, 'admitted'],
+    ['GET /-/ready', {}, 'admitted'],
+    ['GET /metrics', { ...SCRAPE, 'accept-encoding': 'gzip' }, 'admitted'],
+    ['GET /federate', { ...SCRAPE, 'accept-encoding': 'zstd,gzip' }, 'admitted'],
+    ['GET /federate', SCRAPE, 'admitted'],
+    ['GET /federate', {}, REFUSED],
+    ['GET /federate', { ...SCRAPE, 'accept-encoding': 'gzip, deflate' }, REFUSED],
+    ['GET /federate', { ...SCRAPE, 'accept-encoding': 'identity', range: 'bytes=0-' }, REFUSED],
+    ['GET /metrics', { ...SCRAPE, 'accept-encoding': 'gzip', 'accept-language': 'en' }, REFUSED],
+  ])('%s under a foreign name with %j: %s', async (line, headers, expected) => {
+    expect(await answerTo('', line, { host, ...headers })).toBe(expected);
+  });
+
+  test.each<[string, string, Surroundings]>([
+    ['it is the listen address’s', 'listen_address: "other.example:9460"', {}],
+    ['it is the external URL’s', 'external_url: "https://other.example/"', {}],
+    ['another setting has it', '', { rules: { ownHosts: ['other.example'] } }],
+    ['there are users', '', { inner: { asksForPassword: true } }],
+    ['there is TLS', '', { inner: { tls: {} as ServerTls } }],
+  ])('a name is admitted if %s', async (_why, web, given) => {
+    expect(await answerTo(web, 'GET /', { host }, given)).toBe('admitted');
+  });
+
+  test('the machine’s name is admitted beside the external URL’s', async () => {
+    expect(await answerTo('external_url: "https://other.example/"', 'GET /', { host: hostname() })).toBe('admitted');
+  });
+});
 
 describe('web.allowed_hosts', () => {
   const WEB = 'allowed_hosts: [Tandem.example, "*.svc.example"]';
@@ -61,7 +115,7 @@ describe('web.allowed_hosts', () => {
 });
 
 describe('web.allowed_origins', () => {
-  const WEB = 'allowed_origins: ["https://karma.example"]';
+  const WEB = 'allowed_hosts: [tandem], allowed_origins: ["https://karma.example"]';
   const REFUSED = 'web.allowed_origins';
 
   test.each<[string, Headers, string]>([
@@ -80,10 +134,16 @@ describe('web.allowed_origins', () => {
     expect(await answerTo(WEB, line, { host: 'tandem:9460', ...headers })).toBe(expected);
   });
 
-  test('refuses other pages if it is empty, and none if it is unset', async () => {
+  test.each<[string, string | undefined, string, string]>([
+    ['', undefined, 'POST /api/v2/silences', REFUSED],
+    ['', undefined, 'GET /api/v2/alerts', REFUSED],
+    ['', '', 'POST /api/v2/silences', REFUSED],
+    ['', 'https://other.*', 'POST /api/v2/silences', 'admitted'],
+    ['', 'https://other.*', 'POST /-/reload', REFUSED],
+    ['allowed_origins: []', 'https://other.*', 'POST /api/v2/silences', REFUSED],
+  ])('as { %s }, beside the CORS pattern %j, answers another page’s %s: %s', async (web, corsOrigin, line, answer) => {
     const headers = { host: 'localhost', origin: 'https://other.example' };
-    expect(await answerTo('allowed_origins: []', 'POST /api/v2/silences', headers)).toBe(REFUSED);
-    expect(await answerTo('allowed_hosts: [localhost]', 'POST /api/v2/silences', headers)).toBe('admitted');
+    expect(await answerTo(web, line, headers, { rules: { corsOrigin } })).toBe(answer);
   });
 });
 
@@ -96,7 +156,9 @@ test.each([
   ['GET /metrics', true, false],
   ['GET /federate', true, false],
 ])('with an address for senders, %s is served at the main one: %s, and at theirs: %s', async (line, ...served) => {
-  const answers = [false, true].map((isTheirs) => answerTo('senders_listen_address: ":9459"', line, {}, isTheirs));
+  const answers = [false, true].map((isAtSendersAddress) =>
+    answerTo('senders_listen_address: ":9459"', line, {}, { isAtSendersAddress }),
+  );
   expect(await Promise.all(answers)).toEqual(served.map((is) => (is ? 'admitted' : 'web.senders_listen_address')));
 });
 
@@ -116,7 +178,7 @@ test.each<[string, Headers, string | undefined]>([
   };
   const { web } = configFromText('web: { senders_listen_address: ":9459" }');
   const response = location === undefined ? { status: 403 } : { status: 307, headers: { location } };
-  expect(await guardEntrance(web, undefined, NO_LOGGER)?.admit(request)).toMatchObject({ response });
+  expect(await guardEntrance(web, OPEN, NO_LOGGER).admit(request)).toMatchObject({ response });
 });
 
 test.each([

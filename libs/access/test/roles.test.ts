@@ -25,7 +25,6 @@ writeFileSync(noUsers, '{}');
 
 describe('the roles are rejected', () => {
   test.each([
-    [`config_file: ${users}, steering_users: [alice]`, 'required with web.steering_users'],
     [`config_file: ${users}, sending_users: [alice]`, 'required with web.sending_users'],
     [`config_file: ${users}, steering_users: [alice], sending_users: [alice]`, '"alice" is also in web.steering_users'],
     [`config_file: ${noUsers}, steering_users: [], sending_users: []`, 'empty.yml" has no basic_auth_users'],
@@ -35,7 +34,7 @@ describe('the roles are rejected', () => {
   });
 });
 
-async function open(config: string): Promise<AccessGuard | undefined> {
+async function open(config: string): Promise<AccessGuard> {
   const logger = createLogger({ level: 'error', format: 'logfmt' });
   return openSecurity(configFromText(config), { logger, passwordWorker: new URL('file:///unused') });
 }
@@ -54,7 +53,7 @@ describe('a name without a user', () => {
     const guard = await open(
       `web: { config_file: ${users}, steering_users: [alcie], sending_users: [toString] }\n${OF_BOB}`,
     );
-    expect(guard?.warnings.map((warning) => warning.split(' is no user of ')[0])).toEqual([
+    expect(guard.warnings.map((warning) => warning.split(' is no user of ')[0])).toEqual([
       'web.steering_users: "alcie"',
       'web.sending_users: "toString"',
       'ingest.credentials: "bob"',
@@ -95,8 +94,36 @@ function requestOf(line: string, headers: RequestHead['headers']): RequestHead {
   return { method, path: route, route, headers, takesSamples: route === '/api/v1/write' };
 }
 
+describe('without web.steering_users', () => {
+  const web = `web: { config_file: ${everyone} }`;
+
+  test('several users are refused with the missing line', async () => {
+    await expect(open(web)).rejects.toThrow('web: { steering_users: [NAME] }');
+  });
+
+  test('several users are taken if all belong to tenants', async () => {
+    const credentials = NAMES.map((username) => ({ username, tenant: 'a' }));
+    await expect(open(`${web}\ningest: ${JSON.stringify({ credentials })}`)).resolves.toBeDefined();
+  });
+
+  test('neither the only user nor a later one may silence, and both send and read', async () => {
+    const file = path.join(folder.path, 'growing.yml');
+    writeFileSync(file, `basic_auth_users: { first: ${HASH} }`);
+    const guard = new AccessGuard({ access: configFromText(''), web: new WebFile(file, NO_LOGGER, { compare }) });
+    writeFileSync(file, `basic_auth_users: { first: ${HASH}, later: ${HASH} }`);
+    for (const user of ['first', 'later']) {
+      const ask = (line: string): Promise<unknown> => guard.admit(requestOf(line, { authorization: signedIn(user) }));
+      const body = expect.stringContaining(`web: { steering_users: ["${user}"] }`);
+      expect(await ask('POST /api/v2/silences')).toMatchObject({ response: { status: 403, body } });
+      expect(await ask('POST /api/v1/write')).toMatchObject({ outcome: 'admitted' });
+      expect(await ask('GET /api/v2/alerts')).toMatchObject({ outcome: 'admitted' });
+    }
+  });
+});
+
 describe('the manual’s table of roles', () => {
   const ROLES = 'web: { steering_users: [steerer], sending_users: [sender] }';
+  const ONLY_STEERING = 'web: { steering_users: [steerer] }';
   const CREDENTIALS = `
 ingest:
   credentials:
@@ -136,11 +163,19 @@ ingest:
   test.each([
     ['Admin', 'without tenants', signedIn('steerer'), ROLES],
     ['Admin', 'with tenants', signedIn('steerer'), ROLES + CREDENTIALS],
+    ['Admin', 'without sending_users', signedIn('steerer'), ONLY_STEERING],
+    ['Other user', 'without tenants', signedIn('sender'), ONLY_STEERING],
     ['Reader', 'without tenants', signedIn('reader'), ROLES],
     ['Reader', 'with tenants', signedIn('reader'), ROLES + CREDENTIALS],
     ['Sending user', 'without tenants', signedIn('sender'), ROLES],
     ['Sending user', 'with tenants', signedIn('sender'), ROLES + CREDENTIALS],
     ['Sending user', 'that is a gateway', signedIn('gateway'), ROLES + CREDENTIALS],
+    [
+      'Sending user',
+      'that is a gateway’s token',
+      'Bearer secret',
+      `ingest: { credentials: [{ bearer_token_file: ${token}, any_tenant: true }] }`,
+    ],
     ["Tenant's user", 'with roles', signedIn('team'), ROLES + CREDENTIALS],
     ["Tenant's user", 'without roles', signedIn('team'), CREDENTIALS],
     ["Tenant's user", 'with a token', 'Bearer secret', ROLES + CREDENTIALS],
@@ -161,23 +196,30 @@ ingest:
     ['a sending user', 'sender', 'other', ROLES + CREDENTIALS, 'other'],
     ['a tenant’s user', 'team', '', ROLES + CREDENTIALS, 'own'],
     ['a tenant’s user who steers', 'team', '', ROLES.replace('steerer', 'team') + CREDENTIALS, 'own'],
-    ['anyone, without credentials for tenants', 'sender', 'other', ROLES, undefined],
+    ['anyone, without credentials for tenants', 'sender', 'other', ROLES, 'other'],
+    ['anyone who names the default tenant', 'sender', 'anonymous', ROLES, undefined],
   ])('comes with the tenant of the alerts of %s', async (_who, user, named, config, tenant) => {
     const request = requestOf('POST /api/v2/alerts', { authorization: signedIn(user), 'x-scope-orgid': named });
     expect(await guardOf(config).admit(request)).toMatchObject({ outcome: 'admitted', tenant });
   });
 });
 
+test('alerts get the tenant of their header on a server without any credentials', async () => {
+  const request = requestOf('POST /api/v2/alerts', { 'x-scope-orgid': 'shop' });
+  expect(await (await open('')).admit(request)).toMatchObject({ outcome: 'admitted', tenant: 'shop' });
+});
+
 test.each([
-  [true, 'GET /-/ready', undefined, 'admitted'],
-  [true, 'HEAD /-/healthy', undefined, 'admitted'],
-  [true, 'GET /-/ready', signedIn('nobody'), 'refused'],
-  [true, 'POST /-/ready', undefined, 'refused'],
-  [true, 'GET /metrics', undefined, 'refused'],
-  [false, 'GET /-/ready', undefined, 'refused'],
-])('with open_health_checks: %s, %s by %s is %s', async (isOpen, line, authorization, outcome) => {
-  const guard = guardOf(`web: { open_health_checks: ${isOpen} }`);
-  expect(await guard.admit(requestOf(line, { authorization }))).toMatchObject({ outcome });
+  ['', 'GET /-/ready', undefined, 'admitted'],
+  ['', 'HEAD /-/healthy', undefined, 'admitted'],
+  ['', 'GET /-/ready', signedIn('nobody'), 'refused'],
+  ['', 'POST /-/ready', undefined, 'refused'],
+  ['', 'GET /metrics', undefined, 'refused'],
+  ['open_health_checks: false', 'GET /-/ready', undefined, 'refused'],
+  ['open_metrics: true', 'GET /metrics', undefined, 'admitted'],
+  ['open_metrics: true', 'GET /federate', undefined, 'refused'],
+])('with users and { %s }, %s by %s is %s', async (web, line, authorization, outcome) => {
+  expect(await guardOf(`web: { ${web} }`).admit(requestOf(line, { authorization }))).toMatchObject({ outcome });
 });
 
 describe('the console', () => {
@@ -195,17 +237,15 @@ describe('the console', () => {
 
   test.each([
     ['is open without users', '', undefined, 'steer'],
-    ['is open to every user without roles', '', 'alice', 'steer'],
+    ['is read-only for a user who is not named as a steerer', '', 'alice', 'read'],
     ['can be read-only without users', 'console: { mode: read-only }', undefined, 'read'],
     ['can be read-only for a steerer', `${STEERING}\nconsole: { mode: read-only }`, 'team', 'read'],
     ['is closed to a tenant’s user', TENANTS, 'team', 'nothing'],
     ['is closed to a gateway', TENANTS, 'gateway', 'nothing'],
     ['is closed to a tenant’s user even if it is full', `${TENANTS}\nconsole: { mode: full }`, 'team', 'nothing'],
-    ['is open to a user without a tenant', TENANTS, 'alice', 'steer'],
+    ['can be read by a user without a tenant', TENANTS, 'alice', 'read'],
     ['is open to a tenant’s user who is named as a steerer', `${TENANTS}\n${STEERING}`, 'team', 'steer'],
     ['does not take a tenant’s user for a reader', `${TENANTS}\n${STEERING}`, 'gateway', 'nothing'],
-    ['is closed with tenants and no users', TENANTS, undefined, 'nothing'],
-    ['can be opened with tenants and no users', `${TENANTS}\nconsole: { mode: full }`, undefined, 'steer'],
   ])('%s', (_sentence, config, user, allowed) => {
     const { reading, steering } = consoleLimits(configFromText(config), user);
     expect([reading === undefined, steering === undefined]).toEqual([allowed !== 'nothing', allowed === 'steer']);

@@ -119,17 +119,26 @@ describe('a rejected client', () => {
 describe('a route that is not tenant-specific', () => {
   test.each([
     ['is closed to the user of a tenant', basic('alice'), 403],
-    ['is open to a gateway', basic('gateway'), 'default'],
-    ['is open to users, without a tenant', basic('ops'), 'default'],
+    ['is closed to a gateway', basic('gateway'), 403],
+    ['is closed to a user who is not named as a steerer', basic('ops'), 403],
     ['is closed to tokens', 'Bearer token-of-team2', 401],
   ])('%s', async (_sentence, authorization, expected) => {
     expect(await tenantOf(secured(), { authorization }, '/-/reload')).toBe(expected);
   });
 
-  test('is open to all if there are no users', async () => {
+  test.each([
+    ['GET', '/metrics', 'refused'],
+    ['GET', '/', 'refused'],
+    ['GET', '/api/v1/rules', 'refused'],
+    ['GET', '/api/v2/alerts', 'refused'],
+    ['POST', '/api/v2/alerts', 'refused'],
+    ['POST', '/api/v2/silences', 'refused'],
+    ['GET', '/-/ready', 'admitted'],
+  ])('with tokens and no users, an anonymous %s %s is %s', async (method, route, outcome) => {
     const tokens = secured(` [{ bearer_token_file: ${fileOf('team2.token')}, tenant: team2 }]`, { users: false });
-    expect(await tenantOf(tokens, {}, '/metrics')).toBe('default');
-    expect(await tenantOf(tokens, { authorization: basic('alice') })).toBe(401);
+    for (const headers of [{}, { authorization: basic('alice') }]) {
+      expect(await tokens.admit({ method, path: route, route, headers })).toMatchObject({ outcome });
+    }
   });
 });
 

@@ -34,7 +34,10 @@ async function serve(config: string, options: Partial<ServerOptions> = {}): Prom
     logger: NO_LOGGER,
     metrics: createMetrics({ version: '1', processMetrics: false }),
     stopDeadlineMs: 200,
-    security: new AccessGuard({ access: configFromText(''), web: new WebFile(file, NO_LOGGER, { compare }) }),
+    security: new AccessGuard({
+      access: configFromText('web: { open_health_checks: false }'),
+      web: new WebFile(file, NO_LOGGER, { compare }),
+    }),
     ...options,
   });
   await server.start();

@@ -12,13 +12,13 @@ export const alertsSection = section({
     .string()
     .optional()
     .describe(
-      'Anchored regular expression for the origins whose pages may call the alerts API. An empty value allows none. If unset, web.allowed_origins decides, and without that any origin may read and post. `tandem alerts` uses it unless --web.cors.origin is given.',
+      'Anchored regular expression for the origins whose pages may call the alerts API. An empty value allows none. If unset, web.allowed_origins decides, and without that no other origin may. `tandem alerts` uses it unless --web.cors.origin is given.',
     ),
   drop_labels: z
     .array(z.string().min(1))
     .default([])
     .describe(
-      'Labels to remove from incoming alerts, so that alerts differing only in them are merged. Use it for a replica label that Prometheus does not drop itself. `tandem up` always removes dedup’s replica labels.',
+      'Labels to remove from incoming alerts, so that alerts differing only in them are merged. Dedup’s replica labels are always removed.',
     ),
   mode: z
     .enum(['all', 'owners'])

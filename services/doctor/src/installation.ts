@@ -27,17 +27,10 @@ export interface Installation {
   openLog(logger: Logger, requestTimeoutMs?: number): Promise<OpenLog>;
   instancesTopic(log: Log): InstancesTopic;
   openLeases(): Promise<{ ping(): Promise<unknown>; close(): Promise<void> }>;
-  /** @throws {TandemError} if its users cannot be read */
-  inspectAccess(): Promise<InspectedAccess>;
-  /** Lists the certificates, passwords and tokens of Tandem's own configuration. @throws {TandemError} like `inspectAccess` */
+  /** Lists what is valid in its web configuration, but probably not meant. @throws {TandemError} if that is invalid */
+  accessWarnings(): Promise<readonly string[]>;
+  /** Lists the certificates, passwords and tokens of Tandem's own configuration. @throws {TandemError} like `accessWarnings` */
   secretFiles(): Promise<readonly SecretFiles[]>;
-}
-
-export interface InspectedAccess {
-  /** The keys whose absence lets any web page control the installation. */
-  readonly openKeys: readonly string[];
-  /** What is valid in its web configuration, but probably not meant. */
-  readonly warnings: readonly string[];
 }
 
 export interface OpenLog {

@@ -14,7 +14,6 @@ export { MEMORY_METRICS } from './process/threads/memory-watch.ts';
 export { BODY_METRICS } from './setup/log/body-passes.ts';
 export { LOG_METRICS } from './setup/log/health.ts';
 export { SPACE_METRICS } from './setup/log/space.ts';
-export { EXPOSURE_METRICS } from '@tandem/access';
 export { OPERATIONS } from './catalogue.ts';
 export { routeName } from '@tandem/admin/operation/operation';
 export { REFUSED_FILE_METRICS } from './process/refused-files.ts';

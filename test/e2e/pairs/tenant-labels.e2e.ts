@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { ClusterStatus } from '@tandem/tandem';
+import type { ClusterStatus, DedupStatus } from '@tandem/tandem';
 import {
   launchNodeExporter,
   launchTandem,
@@ -20,9 +20,9 @@ import { within } from '../../harness/data/samples.ts';
 import { seamFaults, SPACING_MS } from '../../harness/judge/compare.ts';
 import { expectSameCopy } from '../../harness/judge/same-copy.ts';
 import { Recorder } from '../../harness/servers/recorder.ts';
+import { ADMIN_USERS, AS_ADMIN } from '../../harness/stage/admin-user.ts';
 import { forwardTo } from '../../harness/stage/pipeline.ts';
 import { launchReplica } from '../../harness/stage/prometheus.ts';
-import { dedupStatus } from '../../harness/stage/tandem-api.ts';
 
 const CLUSTER = 'prod';
 const OBSERVE_MS = 3000;
@@ -36,6 +36,7 @@ type Team = (typeof TEAMS)[number];
 
 /** Tokens identify the tenants, because the distribution's Prometheus sends no custom headers. */
 const CONFIG = `
+web: { config_file: web.yml }
 ingest:
   credentials:
     - { bearer_token_file: team-a.token, tenant: team-a }
@@ -77,8 +78,11 @@ describeWith('pairs of two tenants with different HA labels', () => {
     replicas.push({ peer, own });
     return { peer, own };
   };
-  const status = async ({ tenant }: Team): Promise<ClusterStatus | undefined> =>
-    (await dedupStatus(tandem.url)).clusters.find((each) => each.tenant === tenant && each.cluster === CLUSTER);
+  const status = async ({ tenant }: Team): Promise<ClusterStatus | undefined> => {
+    const response = await fetch(`${tandem.url}/api/v1/ha/clusters`, { headers: AS_ADMIN });
+    const { clusters } = (await response.json()) as DedupStatus;
+    return clusters.find((each) => each.tenant === tenant && each.cluster === CLUSTER);
+  };
   const untilElected = (team: Team, wanted: string): Promise<unknown> =>
     until(async () => (await status(team))?.elected?.replica === wanted, {
       what: `replica ${wanted} of ${team.tenant} elected`,
@@ -91,6 +95,7 @@ describeWith('pairs of two tenants with different HA labels', () => {
   beforeAll(async () => {
     [exporter, target] = await Promise.all([launchNodeExporter(), new Recorder().start()]);
     for (const { tenant } of TEAMS) writeFileSync(path.join(folder.path, `${tenant}.token`), `token-of-${tenant}\n`);
+    writeFileSync(path.join(folder.path, 'web.yml'), JSON.stringify({ basic_auth_users: ADMIN_USERS }));
     const forward = forwardTo({ recorder: target });
     tandem = await launchTandem({ command: 'up', dir: folder.path, config: `${CONFIG}${forward}\n` });
   });

@@ -31,7 +31,7 @@ export class Client {
   async ask(url: string, body?: Uint8Array | string, headers: OutgoingHttpHeaders = {}): Promise<Answer> {
     const asking = request(url, {
       method: body === undefined ? 'GET' : 'POST',
-      headers: { ...headers, authorization: `Bearer ${this.#token}` },
+      headers: { authorization: `Bearer ${this.#token}`, ...headers },
       agent: this.#agent,
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });

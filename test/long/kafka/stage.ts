@@ -1,5 +1,6 @@
 import { tempDir, until } from '@tandem/testing';
 
+import { AS_ADMIN } from '../../harness/stage/admin-user.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import { Brokers } from './brokers.ts';
 import { Client } from './client.ts';
@@ -72,6 +73,7 @@ async function silence(client: Client, services: Services): Promise<void> {
   });
   const [url = ''] = services.urlsOf('alerts');
   const isCreated = async (): Promise<boolean> =>
-    (await client.ask(`${url}/api/v2/silences`, body, { 'content-type': 'application/json' })).status === 200;
+    (await client.ask(`${url}/api/v2/silences`, body, { ...AS_ADMIN, 'content-type': 'application/json' })).status ===
+    200;
   await until(isCreated, { what: 'a silence', timeoutMs: 300_000, intervalMs: 1000 });
 }

@@ -29,7 +29,6 @@ import {
   commandTree,
   createProgram,
   ENCODING_METRICS,
-  EXPOSURE_METRICS,
   type Flag,
   BODY_METRICS,
   LOG_METRICS,
@@ -76,7 +75,6 @@ function metricsPage(): Page {
     [
       'every process',
       SERVER_METRICS,
-      EXPOSURE_METRICS,
       RELOAD_METRICS,
       SECRET_METRICS,
       TASK_METRICS,

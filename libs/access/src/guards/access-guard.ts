@@ -8,6 +8,13 @@ import { type AccessConfig, decide, hasRoles, type Identity, needsTenant, takesT
 import { Tokens } from '../users/tokens.ts';
 import type { WebFile } from './web-file.ts';
 
+const NO_USERS = refused(
+  401,
+  'there are tokens in ingest.credentials, so this path needs a user: add one in web.config_file. ' +
+    'For /metrics, a token with any_tenant will do, or "web: { open_metrics: true }"',
+  { 'www-authenticate': 'Bearer realm="tandem"' },
+);
+
 interface AccessGuardOptions {
   readonly access: AccessConfig;
   readonly web: WebFile | undefined;
@@ -69,7 +76,7 @@ export class AccessGuard implements ServerSecurity {
     if ('outcome' in identity) return identity;
     const header = this.#access.ingest.tenant_header.toLowerCase();
     const decision = decide(this.#access, identity, kind, String(headers[header] ?? ''));
-    if (decision.outcome === 'unknown') return needsTenant(this.#access, kind) ? this.#noCredentials : UNAUTHORIZED;
+    if (decision.outcome === 'unknown') return this.#unauthorized(kind);
     if (decision.outcome === 'forbidden') return refused(403, decision.reason);
     const { tenant } = decision;
     const user = identity.is === 'user' ? identity.user : undefined;
@@ -79,6 +86,12 @@ export class AccessGuard implements ServerSecurity {
       user,
       tenant,
     };
+  }
+
+  #unauthorized(kind: RequestKind): Refusal {
+    if (needsTenant(this.#access, kind)) return this.#noCredentials;
+    if (this.asksForPassword) return UNAUTHORIZED;
+    return kind === 'alerts' ? this.#noCredentials : NO_USERS;
   }
 
   /** Returns a refusal if a password cannot be checked at present. */

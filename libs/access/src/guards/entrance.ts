@@ -7,42 +7,37 @@ import { type Logger, throttleLogger } from '@tandem/runtime/telemetry';
 
 import type { WebSection } from '../config.ts';
 import { isCrossSite } from '../requests/cross-site.ts';
-import { isSending, kindOf } from '../requests/request-kind.ts';
+import { isSending, kindOf, type RequestKind } from '../requests/request-kind.ts';
+import { isScrape } from '../requests/scrape.ts';
 
 export interface EntranceRules extends Partial<
-  Pick<WebSection, 'allowed_hosts' | 'allowed_origins' | 'senders_listen_address'>
+  Pick<WebSection, 'allowed_hosts' | 'allowed_origins' | 'listen_address' | 'senders_listen_address'>
 > {
   readonly external_url?: Pick<URL, 'href'> | undefined;
+  /** Host names that other settings give to this server. */
+  readonly ownHosts?: readonly string[];
+  /** `--web.cors.origin` or `alerts.cors_origin`, which the alerts API applies itself. */
+  readonly corsOrigin?: string | undefined;
   /** The path under which the server has its routes. */
   readonly routePrefix?: string;
 }
 
-/**
- * Checks by which address, host name and page a request has come, before `inner` checks who sent it. Without such
- * rules it returns `inner`.
- */
-export function guardEntrance(
-  rules: EntranceRules,
-  inner: ServerSecurity | undefined,
-  logger: Logger,
-): ServerSecurity | undefined {
-  const { allowed_hosts: hosts = [], allowed_origins: origins, senders_listen_address: senders } = rules;
-  if (hosts.length === 0 && origins === undefined && senders === undefined) return inner;
-  const isAllowedHost = hostFilter(rules);
+/** Checks by which address, host name and page a request has come, before `inner` checks who sent it. */
+export function guardEntrance(rules: EntranceRules, inner: ServerSecurity, logger: Logger): ServerSecurity {
+  const isAllowedHost = hostFilter(rules, inner);
   const throttled = throttleLogger(logger);
   return {
-    tls: inner?.tls,
-    headers: () => inner?.headers() ?? {},
+    tls: inner.tls,
+    headers: () => inner.headers(),
     admit: (request) => {
       const { headers, method, path, remoteAddress } = request;
       const kind = kindOf(request, rules.routePrefix);
-      // Browsers name the page in every POST. A name that is missing from the list therefore never costs a sample.
-      const isFromSender = isSending(kind) && headers.origin === undefined && headers['sec-fetch-site'] === undefined;
+      const isFromSender = isSending(kind) && !namesPage(headers);
       const reason =
         addressRefusal(rules, request) ??
-        (isFromSender ? undefined : hostRefusal(headers, isAllowedHost)) ??
+        (passesUnderAnyName(kind, headers) ? undefined : hostRefusal(headers, isAllowedHost)) ??
         originRefusal(rules, request);
-      if (reason === undefined) return inner?.admit(request) ?? { outcome: 'admitted', headers };
+      if (reason === undefined) return inner.admit(request);
       const location = isFromSender ? sendersLocation(rules, request) : undefined;
       throttled.warn(
         { method, path: path.slice(0, MAX_QUOTED), remoteAddress, reason },
@@ -53,6 +48,17 @@ export function guardEntrance(
       return { outcome: 'refused', response };
     },
   };
+}
+
+function namesPage(headers: IncomingHttpHeaders): boolean {
+  return headers.origin !== undefined || headers['sec-fetch-site'] !== undefined;
+}
+
+/** A name that is missing from the list costs no sample, alert or probe. Browsers name the page in every POST. */
+function passesUnderAnyName(kind: RequestKind, headers: IncomingHttpHeaders): boolean {
+  if (kind === 'health') return true;
+  if (namesPage(headers)) return false;
+  return isSending(kind) || ((kind === 'metrics' || kind === 'federation') && isScrape(headers));
 }
 
 /**
@@ -77,13 +83,16 @@ function addressRefusal(rules: EntranceRules, request: RequestHead): string | un
 }
 
 /** A page can point only a name of its own at this server, and never an address, `localhost` or one of our names. */
-function hostFilter({ allowed_hosts: hosts = [], external_url: url }: EntranceRules): (name: string) => boolean {
-  if (hosts.length === 0) return () => true;
-  // Links in notifications lead to the external URL, which defaults to the machine's name.
-  const own = url === undefined ? hostname() : new URL(url.href).hostname;
-  const names = new Set(['localhost', own, ...hosts].map(nameOf));
+function hostFilter(rules: EntranceRules, inner: ServerSecurity): (name: string) => boolean {
+  const { allowed_hosts: listed, external_url: url, listen_address: address, ownHosts = [] } = rules;
+  if (listed?.length === 0) return () => true;
+  const own = ['localhost', hostname(), address?.host ?? '', url === undefined ? '' : new URL(url.href).hostname];
+  const names = new Set([...own, ...ownHosts, ...(listed ?? [])].map(nameOf));
   const suffixes = [...names].filter((name) => name.startsWith('*.')).map((name) => name.slice(1));
-  return (name) => names.has(name) || isIP(name) !== 0 || suffixes.some((suffix) => name.endsWith(suffix));
+  // Under a page's name, the certificate does not fit, and the browser has no password to send.
+  const isProtected = (): boolean =>
+    listed === undefined && (inner.tls !== undefined || inner.asksForPassword === true);
+  return (name) => names.has(name) || isIP(name) !== 0 || suffixes.some((end) => name.endsWith(end)) || isProtected();
 }
 
 /** Removes the port, the brackets of an IPv6 address and a final dot. */
@@ -96,13 +105,20 @@ function nameOf(host: string): string {
 function hostRefusal(headers: IncomingHttpHeaders, isAllowed: (name: string) => boolean): string | undefined {
   const [forwarded = ''] = String(headers['x-forwarded-host'] ?? '').split(',');
   const name = [headers.host ?? '', forwarded].map(nameOf).find((each) => each !== '' && !isAllowed(each));
-  return name === undefined ? undefined : `the host name ${quoted(name)} is not in web.allowed_hosts`;
+  if (name === undefined) return undefined;
+  return (
+    `the host name ${quoted(name)} is not in web.allowed_hosts. If it is yours, add it to tandem.yaml or ` +
+    `TANDEM_WEB_ALLOWED_HOSTS, and restart: web: { allowed_hosts: [${quoted(name)}] }`
+  );
 }
 
-function originRefusal(rules: EntranceRules, { method, headers }: RequestHead): string | undefined {
-  const { allowed_origins: origins, external_url: url } = rules;
+function originRefusal(rules: EntranceRules, { method, path, headers }: RequestHead): string | undefined {
+  const { allowed_origins: listed, external_url: url, corsOrigin = '', routePrefix = '' } = rules;
   const { origin } = headers;
-  if (origins === undefined || !isCrossSite(headers, url)) return undefined;
+  if (!isCrossSite(headers, url)) return undefined;
+  // The alerts API takes only JSON, so a page can neither read nor change anything there unless `corsOrigin` matches.
+  if (listed === undefined && corsOrigin !== '' && path.startsWith(`${routePrefix}/api/v2/`)) return undefined;
+  const origins = listed ?? [];
   // A link from a chat or a dashboard has no origin, and its page cannot read the answer.
   if (origin === undefined ? method === 'GET' || method === 'HEAD' : origins.includes(origin)) return undefined;
   return (

@@ -87,6 +87,10 @@ export class WebFile {
     return this.#basicAuth.hasUsers;
   }
 
+  get users(): readonly string[] {
+    return Object.keys(this.#config.users ?? {});
+  }
+
   /** What is valid but probably not meant. Each is also logged when it first appears. */
   get warnings(): readonly string[] {
     return this.#warnings;

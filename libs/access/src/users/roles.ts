@@ -4,8 +4,8 @@ import type { RequestKind } from '../requests/request-kind.ts';
 import { type Credential, credentialsOf } from './credentials.ts';
 
 export interface AccessConfig {
-  readonly web: Partial<Pick<WebSection, 'steering_users' | 'sending_users' | 'open_health_checks'>>;
-  readonly ingest: TenantKeys;
+  readonly web: Partial<Pick<WebSection, 'steering_users' | 'sending_users' | 'open_health_checks' | 'open_metrics'>>;
+  readonly ingest: TenantKeys & { readonly default_tenant: string };
 }
 
 /**
@@ -23,9 +23,11 @@ export type Decision =
   | { readonly outcome: 'forbidden'; readonly reason: string }
   | { readonly outcome: 'unknown' };
 
-type Role = 'steerer' | 'sender' | 'tenant' | 'reader';
+/** A `member` is in no list while `web.sending_users` is unset, so it may be a sender as well as a person. */
+type Role = 'steerer' | 'member' | 'sender' | 'tenant' | 'reader';
 
 const ALLOWED: Readonly<Record<Exclude<Role, 'steerer'>, readonly RequestKind[]>> = {
+  member: ['samples', 'alerts', 'federation', 'health', 'metrics', 'other-read'],
   reader: ['federation', 'health', 'metrics', 'other-read'],
   sender: ['samples', 'alerts', 'federation', 'health', 'metrics'],
   tenant: ['samples', 'alerts', 'federation', 'health'],
@@ -37,27 +39,34 @@ const UNKNOWN: Decision = { outcome: 'unknown' };
 
 /** @param named the tenant in the request's header, or empty */
 export function decide(config: AccessConfig, identity: Identity, kind: RequestKind, named: string): Decision {
+  if (identity.is === 'impostor') return UNKNOWN;
+  if (isOpen(config, kind)) return ALLOW;
   switch (identity.is) {
-    case 'impostor':
-      return UNKNOWN;
     case 'anonymous':
-      return kind === 'health' && config.web.open_health_checks === true ? ALLOW : UNKNOWN;
+      return UNKNOWN;
     case 'anybody':
-      return needsTenant(config, kind) ? UNKNOWN : asTenant(config, [], kind, named);
-    case 'token':
-      return takesToken(kind) ? asTenant(config, identity.credentials, kind, named) : UNKNOWN;
+      return config.ingest.credentials.length > 0 ? UNKNOWN : asTenant(config, [], kind, named);
+    case 'token': {
+      const { credentials } = identity;
+      return ALLOWED[roleOfCredentials(credentials)].includes(kind)
+        ? asTenant(config, credentials, kind, named)
+        : UNKNOWN;
+    }
     case 'user':
       return decideForUser(config, identity.user, kind, named);
   }
 }
 
+function isOpen({ web }: AccessConfig, kind: RequestKind): boolean {
+  return (kind === 'health' && web.open_health_checks !== false) || (kind === 'metrics' && web.open_metrics === true);
+}
+
 function decideForUser(config: AccessConfig, user: string, kind: RequestKind, named: string): Decision {
   const role = roleOf(config, user);
   const credentials = credentialsOf(config.ingest, user);
-  const isLimited = role === 'tenant' || (role !== 'steerer' && hasRoles(config));
-  if (isLimited && !ALLOWED[role].includes(kind)) return { outcome: 'forbidden', reason: limitOf(role) };
+  if (role !== 'steerer' && !ALLOWED[role].includes(kind)) return { outcome: 'forbidden', reason: limitOf(role, user) };
   // Only a list can say that a user without a tenant is meant to reach the series of all of them.
-  const isListed = credentials.length > 0 || (hasRoles(config) && role !== 'reader');
+  const isListed = credentials.length > 0 || role === 'steerer' || role === 'sender';
   if (!isListed && needsTenant(config, kind)) {
     const reason =
       'the user has no tenant: list it in ingest.credentials, or in web.sending_users to reach all tenants';
@@ -68,8 +77,9 @@ function decideForUser(config: AccessConfig, user: string, kind: RequestKind, na
 
 /** Credentials with tenants get the one that the header names, or else their first. For all others the header decides. */
 function asTenant({ ingest }: AccessConfig, own: readonly Credential[], kind: RequestKind, named: string): Decision {
-  // Where no credentials are configured, alerts have no tenant, as in Alertmanager.
-  if (ingest.credentials.length === 0 || !OF_ONE_TENANT.includes(kind)) return ALLOW;
+  if (!OF_ONE_TENANT.includes(kind)) return ALLOW;
+  // The default tenant's alerts have no tenant, whether or not the header names it, and neither have those of its rules.
+  if (ingest.credentials.length === 0 && named === ingest.default_tenant) return ALLOW;
   if (own.length === 0 || own.some(({ any_tenant: any }) => any)) {
     return named === '' ? ALLOW : { outcome: 'allowed', tenant: named };
   }
@@ -79,19 +89,23 @@ function asTenant({ ingest }: AccessConfig, own: readonly Credential[], kind: Re
   return { outcome: 'forbidden', reason };
 }
 
-/** Whether the request needs credentials even on a server without users. */
+/** Whether the request is about the series of one tenant, which only credentials or a role can name. */
 export function needsTenant({ ingest }: AccessConfig, kind: RequestKind): boolean {
   return ingest.credentials.length > 0 && (kind === 'samples' || kind === 'federation');
 }
 
-/** A token has the rights of a tenant's user. */
+/** A token has at most the rights of a sending user. */
 export function takesToken(kind: RequestKind): boolean {
-  return ALLOWED.tenant.includes(kind);
+  return ALLOWED.sender.includes(kind);
 }
 
-/** Whether roles are configured. Without them, only the users of a tenant are kept from any route. */
+/** Whether the operator has said who may steer. */
 export function hasRoles({ web }: AccessConfig): boolean {
   return web.steering_users !== undefined;
+}
+
+export function usersWithoutRole(config: AccessConfig, users: readonly string[]): readonly string[] {
+  return users.filter((user) => roleOf(config, user) === 'member');
 }
 
 /** Lists the users that the configuration names, each with its key. */
@@ -109,13 +123,23 @@ function roleOf(config: AccessConfig, user: string): Role {
   const { web, ingest } = config;
   if (web.steering_users?.includes(user) === true) return 'steerer';
   const credentials = credentialsOf(ingest, user);
-  if (credentials.length > 0) return credentials.some(({ any_tenant: any }) => any) ? 'sender' : 'tenant';
-  if (web.sending_users?.includes(user) === true) return 'sender';
-  return hasRoles(config) ? 'reader' : 'steerer';
+  if (credentials.length > 0) return roleOfCredentials(credentials);
+  if (web.sending_users === undefined) return 'member';
+  return web.sending_users.includes(user) ? 'sender' : 'reader';
+}
+
+function roleOfCredentials(credentials: readonly Credential[]): 'sender' | 'tenant' {
+  return credentials.some(({ any_tenant: any }) => any) ? 'sender' : 'tenant';
 }
 
 /** Explains a refusal to a user who is not a steerer. */
-function limitOf(role: Role): string {
+function limitOf(role: Role, user: string): string {
+  if (role === 'member') {
+    return (
+      'this user may only send and read. If it is a person and no sender has its password, ' +
+      `name it in tandem.yaml and restart: web: { steering_users: [${JSON.stringify(user)}] }`
+    );
+  }
   if (role === 'tenant') {
     return (
       'this user belongs to a tenant, and may only send its samples and alerts and read its /federate. ' +
@@ -139,16 +163,12 @@ interface ConsoleLimits {
 
 /** @param user undefined if the server has no users */
 export function consoleLimits(config: ConsoleAccess, user: string | undefined): ConsoleLimits {
-  const { mode } = config.console;
-  if (user === undefined && config.ingest.credentials.length > 0 && mode === undefined) {
-    return closed('the console shows all tenants, so with ingest.credentials it needs users or console.mode');
-  }
-  const role = user === undefined ? 'steerer' : roleOf(config, user);
-  if (role === 'sender' || role === 'tenant') return closed(limitOf(role));
-  if (mode === 'read-only') return { steering: 'the console is read-only: see console.mode' };
-  return role === 'reader' ? { steering: limitOf(role) } : {};
-}
-
-function closed(reason: string): ConsoleLimits {
-  return { reading: reason, steering: reason };
+  const ofMode = config.console.mode === 'read-only' ? { steering: 'the console is read-only: see console.mode' } : {};
+  if (user === undefined) return ofMode;
+  const role = roleOf(config, user);
+  if (role === 'steerer') return ofMode;
+  const reason = limitOf(role, user);
+  return role === 'sender' || role === 'tenant'
+    ? { reading: reason, steering: reason }
+    : { steering: reason, ...ofMode };
 }

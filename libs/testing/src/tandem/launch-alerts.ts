@@ -25,7 +25,7 @@ export interface AlertsPeer {
   readonly url: string;
   /** Its `alertmanager.yml`. */
   readonly configFile: string;
-  /** Address it advertises to the others; nothing listens on it. */
+  /** Address it advertises to the others, at which it answers their probes. */
   readonly clusterAddress: string;
 }
 

@@ -52,10 +52,10 @@ const WEB_FLAGS = {
   'web.systemd-socket': toggle({ help: 'Use systemd socket activation. This is not supported and causes an error.' }),
   'web.listen-address': texts(':9093', { help: 'Address to listen on. Repeat the flag for multiple addresses.' }),
   'web.config.file': text('', {
-    help: 'File that configures TLS, users and headers, in the Prometheus exporter-toolkit format.',
+    help: 'File that configures TLS, users and headers, in the Prometheus exporter-toolkit format. Defaults to web.config_file of the Tandem configuration.',
   }),
   'web.external-url': text('', {
-    help: 'External URL of this instance, used for links in notifications. Defaults to the hostname and port.',
+    help: 'External URL of this instance, used for links in notifications. Defaults to web.external_url of the Tandem configuration, or else to the hostname and port.',
     placeholder: 'WEB.EXTERNAL-URL',
   }),
   'web.route-prefix': optionalText({ help: 'Prefix for all HTTP routes. Defaults to the path of --web.external-url.' }),
@@ -64,7 +64,7 @@ const WEB_FLAGS = {
   }),
   'web.timeout': duration('0', 0, { help: 'Timeout for HTTP requests. 0 or less means no timeout.' }),
   'web.cors.origin': optionalText({
-    help: 'Anchored regular expression for the origins whose pages may call the API. An empty value allows none. If unset, any origin may read and post.',
+    help: 'Anchored regular expression for the origins whose pages may call the API. By default, none may.',
   }),
 };
 
@@ -90,7 +90,7 @@ const MEMORY_FLAGS = {
 
 const CLUSTER_FLAGS = {
   'cluster.listen-address': text('0.0.0.0:9094', {
-    help: 'Address shown in the peer list unless --cluster.advertise-address is set. Nothing listens on it. An empty value disables clustering.',
+    help: 'Address shown in the peer list unless --cluster.advertise-address is set. If it is given, or --cluster.peer or --cluster.advertise-address, peers can ask there whether they share this instance’s log. An empty value disables clustering.',
   }),
   'cluster.advertise-address': text('', {
     help: 'Address of this instance in the peer list.',
@@ -100,7 +100,7 @@ const CLUSTER_FLAGS = {
     help: 'Name of this instance, which should be stable across restarts. By default it is derived from the address.',
   }),
   'cluster.peer': texts(undefined, {
-    help: 'Other instances. This is optional, because instances with the same log and cluster label form a cluster.',
+    help: 'Other instances. This is optional, because instances with the same log and cluster label form a cluster. The start is refused if one of these answers that it runs on another log.',
     placeholder: 'CLUSTER.PEER',
   }),
   'cluster.peer-timeout': duration('5s', DEFAULTS.peerTimeoutMs, {

@@ -51,11 +51,6 @@ export const INTAKE_METRICS = {
     name: 'tandem_alerts_local_copy_errors_total',
     help: 'Failed writes of the copy of silences and notifications in --storage.path. They are retried.',
   }),
-  withReplicaLabel: counter({
-    name: 'tandem_alerts_replica_label_alerts_total',
-    help: 'Alerts posted with a replica label that is not dropped, by its name. Each replica’s copy is an alert of its own.',
-    labels: ['label'],
-  }),
   droppedEntries: counter({
     name: 'tandem_alerts_dropped_entries_total',
     help: 'Sent notifications that could not be recorded in the notification log, by reason: too-large (the group labels exceed the record size).',

@@ -36,23 +36,12 @@ export interface Intake {
  * is slow or unavailable, they take effect locally and are appended later. Alerts over a limit are dropped and counted.
  */
 export function createIntake(
-  { settings, metrics, logger }: AlertsOptions,
+  { settings, metrics }: AlertsOptions,
   { state, room, writer, clock }: Stores,
   running: Running,
 ): Intake {
   const counts = metrics.instruments(INTAKE_METRICS);
   const { processing } = metrics.instruments(DISPATCHER_METRICS);
-  const { replicaLabels = [] } = settings;
-  for (const label of replicaLabels) counts.withReplicaLabel.inc({ label }, 0);
-
-  const warned = new Set<string>();
-  const noteReplicaLabel = (label: string): void => {
-    counts.withReplicaLabel.inc({ label });
-    if (warned.has(label)) return;
-    warned.add(label);
-    const remedy = `set alerts.drop_labels to [${label}], or drop the label in Prometheus' alert_relabel_configs`;
-    logger.warn({ label, remedy }, 'an alert has a replica label, so each replica of a pair pages for it');
-  };
 
   const validate = (posted: readonly PostedAlert[], nowMs: number, intake: IntakeSettings): Outcome<Alert>[] => {
     let resolved = 0;
@@ -80,7 +69,6 @@ export function createIntake(
       counts.dropped.inc({ reason: 'stale' });
       return false;
     }
-    for (const label of replicaLabels) if (alert.labels.has(label)) noteReplicaLabel(label);
     if (!state.limit.admits(fingerprint, alert, nowMs, (key) => state.alerts.get(key))) {
       counts.limited.inc(settings.alertNamesInMetrics ? { alertname: alert.labels.get('alertname') ?? '' } : {});
       return false;

@@ -55,8 +55,6 @@ export interface AlertsSettings {
   readonly dropLabels: ReadonlySet<string>;
   /** Labels dropped only from alerts that also have a certain other label. Defaults to none. */
   readonly dropBeside?: readonly ConditionalLabelDrop[];
-  /** The labels that tell replicas apart. Alerts that still have one after the drops are counted. */
-  readonly replicaLabels?: readonly string[];
   /** With `all`, every instance flushes a group after its wait. With `owners`, only the group's owner does. */
   readonly mode: 'all' | 'owners';
 }

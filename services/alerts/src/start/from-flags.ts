@@ -11,22 +11,26 @@ import type { AlertsSection } from '../config.ts';
 import type { AlertFlags, AlertsCommandLine } from '../flags/alert-flags.ts';
 import type { AlertsSettings } from '../service/options.ts';
 import { MATCHER_MODES } from '../setup/alerts-file.ts';
-import { machineAddresses, type PeerNaming, remotePeers } from './instance.ts';
+import type { LabelDrops } from './from-config.ts';
+import type { PeerNaming } from './instance.ts';
+import type { PeerFlags } from './named-peers.ts';
 import { type AlertsOptions, type AlertsWeb, orThrow, webAddress } from './options.ts';
 
 /** The sections of the Tandem configuration that the flags are combined with. */
 interface Sections {
   readonly alerts: AlertsSection;
   readonly storage: { readonly path: string };
-  readonly dedup?: { readonly replica_label: string; readonly extra_replica_labels: readonly string[] };
-  readonly stream: { readonly driver: string };
-  readonly web?: { readonly allowed_origins?: readonly string[] | undefined };
+  readonly web?: {
+    readonly allowed_origins?: readonly string[] | undefined;
+    readonly external_url?: Pick<URL, 'href'> | undefined;
+  };
 }
 
 /** Resolves the flags of `tandem alerts`, and warns of those that mislead. @throws {TandemError} if one is invalid */
 export function optionsFromFlags(
   { values: flags, given }: AlertsCommandLine,
-  { alerts: section, storage, dedup, stream, web }: Sections,
+  { alerts: section, storage, web }: Sections,
+  drops: LabelDrops,
   logger: Logger,
 ): AlertsOptions {
   if (flags['web.systemd-socket'])
@@ -34,32 +38,28 @@ export function optionsFromFlags(
   const features = orThrow(parseFeatures(flags['enable-feature']), 'error parsing the feature flag list');
   if (features.unused.length > 0)
     logger.warn({ features: features.unused.join(',') }, 'ignoring features that have no effect in Tandem');
-  if (stream.driver === 'embedded') warnAboutRemotePeers(flags['cluster.peer'], logger);
   const listen = orThrow(listenAddresses(flags['web.listen-address']));
-  const replicaLabels = dedup === undefined ? ['__replica__'] : [dedup.replica_label, ...dedup.extra_replica_labels];
   return {
     // Without an explicit `--config.file`, this prefers the file that `tandem up` would read.
     file: (given.has('config.file') ? undefined : section.config_file) ?? flags['config.file'],
-    settings: { ...orThrow(alertsSettings(flags, features, section)), replicaLabels },
+    settings: { ...orThrow(alertsSettings(flags, features, section)), ...drops },
     peer: peerNaming(flags),
+    peerFlags: peerFlagsOf(flags, given),
     listen,
-    web: webSettings(flags, listen[0], section.cors_origin ?? corsPatternOf(web?.allowed_origins)),
+    web: webSettings(flags, listen[0], section, web),
     receiverNameInMetrics: features.receiverNameInMetrics,
     snapshotDirectory: flags['storage.path'],
     storagePath: storage.path,
   };
 }
 
-/** Machines cannot share an embedded log, so each of them would send its own notifications. */
-function warnAboutRemotePeers(given: readonly string[], logger: Logger): void {
-  if (given.length === 0) return;
-  const machine = { hostname: hostname(), addresses: new Set(machineAddresses({ loopback: true })) };
-  void remotePeers(given, machine).then((peers) => {
-    if (peers.length === 0) return;
-    const remedy =
-      'set stream.driver to kafka in the Tandem configuration, or each machine will send its own notifications';
-    logger.warn({ peers: peers.join(' '), remedy }, 'peers on other machines need the log on Kafka');
-  });
+/** The cluster address is opened only if a flag speaks of a cluster. An instance without peers may be another's peer. */
+function peerFlagsOf(flags: AlertFlags, given: AlertsCommandLine['given']): PeerFlags | undefined {
+  const listenAddress = flags['cluster.listen-address'];
+  const isNamed = ['cluster.peer', 'cluster.listen-address', 'cluster.advertise-address'].some((name) =>
+    given.has(name),
+  );
+  return isNamed && listenAddress !== '' ? { peers: flags['cluster.peer'], listenAddress } : undefined;
 }
 
 export function peerNaming(flags: AlertFlags): PeerNaming {
@@ -70,10 +70,18 @@ export function peerNaming(flags: AlertFlags): PeerNaming {
   };
 }
 
-function webSettings(flags: AlertFlags, { port }: ListenAddress, corsOrigin: string | undefined): AlertsWeb {
+function webSettings(
+  flags: AlertFlags,
+  { port }: ListenAddress,
+  section: AlertsSection,
+  web: Sections['web'],
+): AlertsWeb {
+  const corsOrigin = section.cors_origin ?? corsPatternOf(web?.allowed_origins);
+  const ownUrl = flags['web.external-url'];
   const address = webAddress({
-    externalUrl: flags['web.external-url'],
-    routePrefix: flags['web.route-prefix'],
+    externalUrl: ownUrl || (web?.external_url?.href ?? ''),
+    // A proxy strips the path of `web.external_url`, so only that of the flag is a route prefix.
+    routePrefix: flags['web.route-prefix'] ?? (ownUrl === '' ? '/' : undefined),
     hostname: hostname(),
     port,
   });

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { lookup } from 'node:dns/promises';
 import { hostname, networkInterfaces } from 'node:os';
 
 import type { ListenAddress } from '@tandem/runtime/server';
@@ -28,11 +27,9 @@ interface ApiFacts {
   readonly version: string;
 }
 
-export function machineAddresses(
-  { loopback }: { readonly loopback: boolean } = { loopback: false },
-): readonly string[] {
+function machineAddresses(): readonly string[] {
   const interfaces = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-  const candidates = interfaces.filter(({ internal }) => loopback || !internal);
+  const candidates = interfaces.filter(({ internal }) => !internal);
   // IPv4 comes first because it needs no brackets or zone.
   return candidates
     .toSorted((a, b) => Number(b.family === 'IPv4') - Number(a.family === 'IPv4'))
@@ -59,8 +56,8 @@ export interface PeerNaming {
 
 /**
  * Names an instance. The name determines its position in the cluster, so it must be stable across restarts. It is
- * the given name, else the advertised address, else the hostname and API port. Nothing listens on the listen address,
- * so several instances on one machine may share that value.
+ * the given name, else the advertised address, else the hostname and API port. Several instances on one machine
+ * may have the same listen address.
  */
 export function alertsInstance(naming: PeerNaming, facts: InstanceFacts): AlertsInstance {
   const address = addressOf(naming, facts);
@@ -77,41 +74,4 @@ function addressOf(naming: PeerNaming, { hostname, machineAddress }: InstanceFac
   const port = listen.slice(colon + 1);
   const isWildcard = host === '' || host === '0.0.0.0' || host === '[::]';
   return isWildcard ? `${machineAddress ?? hostname}:${port === '' ? '9094' : port}` : listen;
-}
-
-interface MachineNames {
-  readonly hostname: string;
-  /** The addresses of all network interfaces. */
-  readonly addresses: ReadonlySet<string>;
-}
-
-/** Resolves a hostname. Rejects if the host is unknown. */
-type Resolve = (host: string) => Promise<readonly string[]>;
-
-const resolveAll: Resolve = async (host) => (await lookup(host, { all: true })).map(({ address }) => address);
-
-/** Returns the `--cluster.peer` values that are on other machines or do not resolve. */
-export async function remotePeers(
-  peers: readonly string[],
-  machine: MachineNames,
-  resolve: Resolve = resolveAll,
-): Promise<readonly string[]> {
-  const results = await Promise.all(
-    peers.map(async (peer) => [peer, await isLocal(parseHost(peer), machine, resolve)] as const),
-  );
-  return results.filter(([, local]) => !local).map(([peer]) => peer);
-}
-
-async function isLocal(host: string, { hostname, addresses }: MachineNames, resolve: Resolve): Promise<boolean> {
-  if (host === '' || host === 'localhost' || host === hostname) return true;
-  try {
-    return (await resolve(host)).every((address) => addresses.has(address) || address.startsWith('127.'));
-  } catch {
-    return false;
-  }
-}
-
-function parseHost(peer: string): string {
-  const colon = peer.lastIndexOf(':');
-  return (colon === -1 ? peer : peer.slice(0, colon)).replaceAll(/^\[|\]$/gu, '');
 }

@@ -5,6 +5,7 @@ import type { ListenAddress } from '@tandem/runtime/server';
 import type { CorsPolicy } from '../api/cors.ts';
 import type { AlertsSettings } from '../service/options.ts';
 import type { PeerNaming } from './instance.ts';
+import type { PeerFlags } from './named-peers.ts';
 
 /** Everything that is configured about the alerts service, whether by the flags of `tandem alerts` or by a file. */
 export interface AlertsOptions {
@@ -12,6 +13,8 @@ export interface AlertsOptions {
   readonly file: string;
   readonly settings: AlertsSettings;
   readonly peer: PeerNaming;
+  /** Without them, the instance neither probes peers nor answers their probes. */
+  readonly peerFlags?: PeerFlags | undefined;
   /** Other processes reach the API at the first address. */
   readonly listen: readonly [ListenAddress, ...ListenAddress[]];
   readonly web: AlertsWeb;

@@ -29,6 +29,7 @@ import type { AlertsInstance, AlertsService } from '../service/options.ts';
 import { apiRoutes } from '../web/routes.ts';
 import { ActiveAlertsConfig } from './active-config.ts';
 import { thisInstance } from './instance.ts';
+import { NamedPeers } from './named-peers.ts';
 import type { AlertsOptions } from './options.ts';
 
 export const ALERTS_TOPICS = ['alerts', 'silences', 'nflog', 'notifications', 'members'] as const;
@@ -71,6 +72,8 @@ export interface AlertsParts {
   readonly dropBeside: (labels: readonly ConditionalLabelDrop[]) => void;
   /** Takes alerts as the API does, also while the log is unavailable. */
   readonly putAlerts: AlertsService['backend']['putAlerts'];
+  /** Says which `--cluster.peer` runs on another log, if any. The service goes on notifying meanwhile. */
+  readonly peerProblem: () => string | undefined;
   /** Passes once the service notifies. */
   readonly readiness: ReadinessCheck;
 }
@@ -83,6 +86,11 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
   const options = { ...host, ...given, instance, topicPrefix: config.stream.kafka.topic_prefix };
   const folder = { directory: given.storagePath, cluster: settings.cluster };
   const release = await claimFolder({ ...folder, isClustered: !settings.clusterDisabled, clock: WALL_CLOCK });
+  const peers = await checkPeers(options).catch(async (error: unknown) => {
+    await release();
+    throw error;
+  });
+  const peerProblem = (): string | undefined => peers?.problem();
   const importInto = await prepareSnapshotImport({
     directory,
     cluster: settings.cluster,
@@ -113,6 +121,7 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
   return {
     dependencies: [
       onStop('folder', release),
+      onStop('peers', async () => peers?.stop()),
       ...decisions.components,
       history,
       onStop('receivers', () => configuration.close()),
@@ -130,13 +139,17 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
       }),
       ...apiRoutes({
         ...web,
-        backend: service.backend,
-        readiness: host.readiness,
+        backend: {
+          ...service.backend,
+          clusterStatus: () => (peerProblem() === undefined ? service.backend.clusterStatus() : 'settling'),
+        },
+        readiness: async () => peerProblem() ?? host.readiness?.(),
         matcherMode,
         metrics,
         version,
       }),
     ],
+    peerProblem,
     putAlerts: (posted) => service.backend.putAlerts(posted),
     files: () => configuration.files(),
     templatePatterns: () => configuration.templatePatterns(),
@@ -145,6 +158,20 @@ export async function createAlertsParts(given: AlertsOptions, host: AlertsHost):
     dropBeside: (labels) => service.dropBeside(labels),
     readiness: () => (service.backend.isReady() ? undefined : 'the log is being read'),
   };
+}
+
+/** @throws {TandemError} if a peer runs on another log */
+async function checkPeers(options: AlertsPartsOptions): Promise<NamedPeers | undefined> {
+  const { peerFlags, settings, config, topicPrefix, storagePath, logger } = options;
+  if (peerFlags === undefined) return undefined;
+  const peers = new NamedPeers({
+    ...peerFlags,
+    cluster: settings.cluster,
+    log: { driver: config.stream.driver, topicPrefix, directory: storagePath },
+    logger: logger.child({ component: 'cluster' }),
+  });
+  await peers.start();
+  return peers;
 }
 
 function createActiveConfig(

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { MatcherMode } from '@tandem/alertmanager';
-import { alertmanager34, alertmanager35, launchAlertmanager, launchAlerts, tempDir } from '@tandem/testing';
+import { alertmanager35, launchAlertmanager, launchAlerts, tempDir } from '@tandem/testing';
 import { onDemand, peerAnswers } from '@tandem/testing/suites';
 import * as fc from 'fast-check';
 
 import { CONFIG as BASE_CONFIG } from './config.ts';
-import { type Answer, Exchange } from './exchange.ts';
+import { Exchange } from './exchange.ts';
 import { anyRequest } from './fuzz-requests.ts';
 import { EMPTY_REQUESTS, INTAKE_REQUESTS, TIME_REQUESTS } from './intake-requests.ts';
 import { READ_REQUESTS } from './read-requests.ts';
@@ -26,7 +26,7 @@ const BEFORE = [...EMPTY_REQUESTS, ...INTAKE_REQUESTS];
 const MATCHERS = [...READ_REQUESTS, ...SILENCE_REQUESTS];
 const AFTER = [...MATCHERS, ...TIME_REQUESTS, ...SURFACE_REQUESTS];
 
-const answers = await peerAnswers(import.meta.url, alertmanager34, alertmanager35);
+const answers = await peerAnswers(import.meta.url, alertmanager35);
 
 interface Subject {
   readonly url: string;
@@ -92,25 +92,6 @@ describeAlike('the API in strict UTF-8 mode', {
   start: () => serveTables('utf8-strict'),
   upstreamFlags: ['--enable-feature=utf8-strict-mode'],
   after: MATCHERS,
-});
-
-describe('without --web.cors.origin', () => {
-  const upstream = onDemand(() => launchAlertmanager({ version: '0.34', config: CONFIG }));
-
-  test('other origins get the same answers as from Alertmanager 0.34.0', async () => {
-    const subject = await serve(new TestBackend(CONFIG, {}));
-    try {
-      for (const request of SURFACE_REQUESTS.filter(({ headers }) => headers?.['origin'] !== undefined)) {
-        const headOf = async ({ url }: Subject): Promise<Answer> => ({
-          ...(await new Exchange(url).send(request)),
-          body: '',
-        });
-        expect(await headOf(subject)).toEqual(await answers.ask(['0.34', request], () => upstream().then(headOf)));
-      }
-    } finally {
-      await subject.stop();
-    }
-  });
 });
 
 /** Serves the routes from in-memory tables. */

@@ -194,8 +194,9 @@ describe('GET /api/v2/tandem/notifications', () => {
     expect(JSON.parse(String(body))).toContain(error);
   });
 
-  it('allows any origin and forbids caching', async () => {
+  it('allows no other origin and forbids caching', async () => {
     const { headers } = await get('', { origin: 'http://console' });
-    expect(headers).toMatchObject({ 'access-control-allow-origin': '*', 'cache-control': 'no-store', vary: 'Origin' });
+    expect(headers).toMatchObject({ 'cache-control': 'no-store' });
+    expect(headers).not.toHaveProperty('access-control-allow-origin');
   });
 });

@@ -8,7 +8,7 @@ import { parseFlags } from '../../src/flags/parse-flags.ts';
 import { configHashMetric } from '../../src/setup/alerts-file.ts';
 import { intervalWarnings } from '../../src/start/active-config.ts';
 import { alertsSettings, listenAddresses, parseFeatures, peerNaming } from '../../src/start/from-flags.ts';
-import { alertsInstance, remotePeers } from '../../src/start/instance.ts';
+import { alertsInstance } from '../../src/start/instance.ts';
 import { webAddress } from '../../src/start/options.ts';
 
 function flagsOf(...argv: readonly string[]): AlertFlags {
@@ -158,16 +158,4 @@ test('the configuration hash matches Alertmanager’s', () => {
   // Alertmanager 0.34 reports alertmanager_config_hash 1.29524931035765e+14 for this file.
   const file = "route: {receiver: a}\nreceivers: [{name: a, webhook_configs: [{url: 'http://127.0.0.1:1/'}]}]\n";
   expect(configHashMetric(file)).toBe(129_524_931_035_765);
-});
-
-test('peers are remote unless they resolve to this machine', async () => {
-  const machine = { hostname: 'am-0', addresses: new Set(['10.0.0.7', '::1']) };
-  const names = new Map([
-    ['am-1', ['10.0.0.8']],
-    ['self', ['10.0.0.7']],
-  ]);
-  const resolve = (host: string) => Promise.resolve(names.get(host) ?? [host]);
-  const peers = ['am-0:9094', 'localhost:1', '127.0.0.1:2', '[::1]:3', 'self:4', 'am-1:5', '10.0.0.9:6'];
-  expect(await remotePeers(peers, machine, resolve)).toEqual(['am-1:5', '10.0.0.9:6']);
-  expect(await remotePeers(['gone:1'], machine, () => Promise.reject(new Error('ENOTFOUND')))).toEqual(['gone:1']);
 });

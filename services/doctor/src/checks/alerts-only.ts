@@ -3,7 +3,7 @@ import { haTopics } from '@tandem/pairs';
 import { hasRollups } from '@tandem/rollup/setup';
 
 import { withContext } from '../context.ts';
-import { inOrder, openToPages, ownFindings } from '../findings/all-findings.ts';
+import { inOrder, ownFindings } from '../findings/all-findings.ts';
 import { type Facts, reportedFacts } from '../findings/facts.ts';
 import { instanceFindings } from '../findings/instances.ts';
 import { examineDisk } from '../findings/stores.ts';
@@ -40,7 +40,7 @@ export async function checkAlertsOnly(
   const running = facts.instances.filter(({ isSilent }) => !isSilent);
   if (running.length === 0 || running.some(runsMore)) return undefined;
   const disk = await examineDisk(config, timeoutMs, log);
-  const findings = [...inOrder({ own: ownFindings(facts), instances: instanceFindings(facts) }), ...openToPages(facts)];
+  const findings = inOrder({ own: ownFindings(facts), instances: instanceFindings(facts) });
   return [
     checkOf('log', { summary: 'embedded, for alerts only', findings: disk.findings }),
     checkOf('instances', { summary: `${running.length} running (alerts)`, findings }),

@@ -1,4 +1,3 @@
-import { exposureFindings } from '@tandem/access';
 import { CommandExit } from '@tandem/admin/command-exit';
 import { validateAlertsConfig } from '@tandem/alerts/setup';
 import type { Finding } from '@tandem/api/common';
@@ -32,9 +31,9 @@ export async function checkConfiguration({ loaded, problems }: Inspected): Promi
       findings.push({ health: 'warning', problem, remedy: alertsRemedy });
   };
   const checkAccess = async (): Promise<void> => {
-    const access = await installation.inspectAccess();
-    findings.push(...exposureFindings(access.openKeys));
-    for (const problem of access.warnings) findings.push({ health: 'warning', problem, remedy: ACCESS_REMEDY });
+    for (const problem of await installation.accessWarnings()) {
+      findings.push({ health: 'warning', problem, remedy: ACCESS_REMEDY });
+    }
   };
   const steps: readonly (readonly [read: () => unknown, remedy: string])[] = [
     [() => requireDestination(config, readRules(config, { warn })), ruleRemedy],

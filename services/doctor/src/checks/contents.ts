@@ -10,7 +10,7 @@ import type { LogUsage } from '@tandem/log/embedded';
 import { haTopics, PairsReader, type PairsSnapshot } from '@tandem/pairs';
 
 import { withContext } from '../context.ts';
-import { findingsOf, inOrder, openToPages } from '../findings/all-findings.ts';
+import { findingsOf, inOrder } from '../findings/all-findings.ts';
 import { type Facts, listed, reportedFacts, seriesOf } from '../findings/facts.ts';
 import { judgeFlows } from '../findings/flows.ts';
 import { clockFindings, instanceClockFindings } from '../findings/instances.ts';
@@ -156,11 +156,7 @@ export function judgeInstances(
   const { space, clocks: _clocks, differences, ...others } = findingsOf(facts);
   // Only the embedded log has a check of its space.
   const unclaimed = facts.config.stream.driver === 'kafka' ? { ...others, space } : others;
-  const findings = [
-    ...inOrder(isForAlertsOnly ? { ...unclaimed, flows: [] } : unclaimed),
-    ...openToPages(facts),
-    ...differences,
-  ];
+  const findings = [...inOrder(isForAlertsOnly ? { ...unclaimed, flows: [] } : unclaimed), ...differences];
   return { summary: `${running.length} running${services.length > 0 ? ` (${services.join(', ')})` : ''}`, findings };
 }
 

@@ -1,5 +1,3 @@
-import { EXPOSURE_REMEDY } from '@tandem/access';
-
 import { examineLeases } from '../findings/stores.ts';
 import type { Inspected } from '../installation.ts';
 import { type Check, checkOf, outcomeOfStore, runCheck } from './check.ts';
@@ -25,12 +23,9 @@ export async function examine(
     return [configuration, checkOf('everything else', { skipped: 'needs a valid configuration' })];
   }
   const site = await checkSite(await locate(inspected.loaded, isPathGiven), timeoutMs);
-  // Running instances report the same about themselves, and once is enough.
-  const isReported = site.some(({ findings }) => findings.some(({ remedy }) => remedy === EXPOSURE_REMEDY));
-  const findings = configuration.findings.filter(({ remedy }) => !isReported || remedy !== EXPOSURE_REMEDY);
   const secrets = await checkSecrets(inspected.loaded.installation, Date.now());
   const others = site.map((check) => withoutFindingsOf(secrets, check));
-  return [checkOf('configuration', { ...configuration, findings }), ...secrets, ...others];
+  return [configuration, ...secrets, ...others];
 }
 
 function withoutFindingsOf(earlier: readonly Check[], check: Check): Check {

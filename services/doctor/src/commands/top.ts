@@ -51,8 +51,9 @@ function withFacts<T>(
   work: (read: () => Promise<Facts>, context: DoctorContext) => Promise<T>,
 ): Promise<T> {
   const { config } = installation;
-  // A server with users or TLS would refuse this command, which has credentials only for console.alerts_url.
-  const countsAlerts = config.web.config_file === undefined || config.console.alerts_url !== undefined;
+  // A server with credentials or TLS would refuse this command, which has its own only for console.alerts_url.
+  const isOpen = config.web.config_file === undefined && config.ingest.credentials.length === 0;
+  const countsAlerts = isOpen || config.console.alerts_url !== undefined;
   return withLog(installation, NO_LOGGER, (context) => work(factsReader(context, { countsAlerts }), context));
 }
 

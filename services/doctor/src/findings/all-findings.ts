@@ -1,8 +1,7 @@
-import { exposureFindings } from '@tandem/access';
 import type { Finding } from '@tandem/api/common';
 
 import { aggregateFindings } from './aggregates.ts';
-import { type Facts, isRunning, seriesOf } from './facts.ts';
+import { type Facts, isRunning } from './facts.ts';
 import { distinct, worstFirst } from './finding.ts';
 import { type Flows, judgeFlows, targetFlow } from './flows.ts';
 import {
@@ -65,10 +64,4 @@ export function ownFindings(facts: Facts): readonly Finding[] {
     ...slowBrokerFindings(facts),
     ...aggregateFindings(facts),
   ];
-}
-
-/** This standing warning is kept apart. It would hide the verdict, and each process logs it at its start. */
-export function openToPages({ instances }: Facts): readonly Finding[] {
-  const open = seriesOf(instances, 'tandem_web_open_to_pages').filter(({ value }) => value === 1);
-  return exposureFindings(open.map(({ labels }) => labels['key'] ?? ''));
 }

@@ -2,7 +2,7 @@ import { perSecond } from '@tandem/admin/status/instances';
 import type { Overview } from '@tandem/api/overview';
 
 import type { MetricName } from '../reported-metrics.ts';
-import { findingsOf, inOrder, openToPages } from './all-findings.ts';
+import { findingsOf, inOrder } from './all-findings.ts';
 import { type Facts, isRunning, listed, seriesOf } from './facts.ts';
 import { judgeFlows } from './flows.ts';
 import { logLasting } from './log-space.ts';
@@ -40,7 +40,6 @@ export function judgeOverview(facts: Facts): Overview {
       ),
     }),
     ...overview,
-    findings: [...overview.findings, ...openToPages(facts)],
   };
 }
 

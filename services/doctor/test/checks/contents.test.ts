@@ -12,7 +12,6 @@ test('each finding of the overview is in exactly one check of doctor', () => {
     tandem_log_bridgeable_outage_seconds: [{ value: 60 }],
     tandem_dedup_lease_store_up: [{ value: 0 }],
     tandem_config_awaiting_restart: [{ labels: { key: 'stream.driver' } }],
-    tandem_web_open_to_pages: [{ labels: { key: 'web.allowed_hosts' } }],
   });
   const other = { ...instanceOf({}, { url: 'http://two', version: '2', notReady: ['busy'] }), clockSkewMs: 9000 };
   const facts = reportedFacts(configFromText(''), { instances: [troubled, other], problem: null, recent: () => [] });
@@ -23,7 +22,7 @@ test('each finding of the overview is in exactly one check of doctor', () => {
     judgeClocks(facts, 0, []),
   ].flatMap((outcome) => checkOf('any', outcome).findings.map(({ problem }) => problem));
   const ofOverview = judgeOverview(facts).findings.map(({ problem }) => problem);
-  expect(ofOverview).toHaveLength(9);
+  expect(ofOverview).toHaveLength(8);
   expect(ofDoctor.toSorted()).toEqual(ofOverview.toSorted());
 });
 

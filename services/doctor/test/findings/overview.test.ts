@@ -228,7 +228,6 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['a rule that the senders keep', running({ tandem_rollup_withheld_samples_total: lately({ rule_group: 'g', metric: 'cluster:x:sum' }) }), 'warning: Senders also record cluster:x:sum, so stores get their series and not Tandem’s.'],
   ['failed notifications', running({ alertmanager_notifications_failed_total: lately({ integration: 'slack' }) }), 'failing: Notifications by slack have failed.'],
   ['a revoked token', running({ tandem_alerts_failing_notifications: [{ labels: { receiver: 'team', integration: 'slack', reason: 'authError' }, value: 1 }], alertmanager_notifications_failed_total: lately({ integration: 'slack' }) }), 'failing: Notifications to team by slack fail (authError).'],
-  ['alerts with a replica label', running({ tandem_alerts_replica_label_alerts_total: lately({ label: '__replica__' }) }), 'warning: Alerts keep the replica label __replica__, so a pair pages twice.'],
   ['an instance too old for compact', running({ tandem_stream_compact_held_back: lately({ reason: 'old-instance', by: 'http://old' }) }), 'warning: stream.encoding is compact, but ingest writes snappy: http://old is too old to read it.'],
   ['compact without the reports', running({ tandem_stream_compact_held_back: lately({ reason: 'no-reports', by: 'denied' }) }), 'warning: stream.encoding is compact, but ingest writes snappy: it cannot see whether all instances read it (denied).'],
   ['keys that wait for a restart', running({ tandem_config_awaiting_restart: ['d', 'c', 'b', 'a'].map((key) => ({ labels: { key } })) }), 'warning: A reload has changed a, b, c, d, which take effect only after a restart.'],
@@ -308,14 +307,6 @@ test('the first steps name an ingest that runs apart, and end with the first sam
   });
   expect(separate.firstSteps?.ingestUrl).toBe('http://one:9459');
   expect(judge(NO_SENDERS).firstSteps).toBeNull();
-});
-
-test('warns while web pages can control an instance, and keeps the verdict on the stream', () => {
-  const withGauge = (value: number) =>
-    judge(running({ tandem_web_open_to_pages: [{ labels: { key: 'web.allowed_hosts' }, value }] }));
-  const { verdict, findings } = withGauge(1);
-  expect(findings).toMatchObject([{ health: 'warning', paste: 'web:\n  allowed_hosts: [localhost]' }]);
-  expect(withGauge(0)).toMatchObject({ verdict, findings: [] });
 });
 
 const FORTY_SILENT = { health: 'failing', problem: '40 clusters have gone silent.', remedy: 'r' } as const;

@@ -1,5 +1,4 @@
-import { guardEntrance, openWebSecurity, refusingForgedPosts, reportExposure } from '@tandem/access';
-import { defined } from '@tandem/admin/defined';
+import { guardEntrance, openWebSecurity, refusingForgedPosts } from '@tandem/access';
 import { LastGood } from '@tandem/admin/last-good';
 import type { AlertsCommandLine } from '@tandem/alerts/flags';
 import { ALERTS_TOPICS, alertsReloadRoute, createAlertsParts, optionsFromFlags } from '@tandem/alerts/start';
@@ -11,7 +10,7 @@ import { topicOptions } from '@tandem/topics/setup';
 import type { LoadedAlertsTandem } from '../setup/config/alerts-config.ts';
 import type { LogConfig } from '../setup/log/drivers.ts';
 import { clientSecretFiles } from '../setup/secret-files.ts';
-import { PASSWORD_WORKER } from '../setup/security.ts';
+import { alertsHostsOf, PASSWORD_WORKER } from '../setup/security.ts';
 import { assembleProcess, processBasics, type TandemProcess } from './assemble.ts';
 import type { AlertsContext, ConsoleSite } from './context.ts';
 import { localService } from './trouble-pages.ts';
@@ -28,33 +27,43 @@ const REQUESTS_STOP_MS = 2000;
  */
 export async function composeAlertsProcess(
   commandLine: AlertsCommandLine,
-  { config, source: configFile }: LoadedAlertsTandem,
+  { config, drops, source: configFile }: LoadedAlertsTandem,
   logger: RootLogger,
   consoleRoutes: (context: AlertsContext, site: ConsoleSite) => readonly Route[],
 ): Promise<TandemProcess> {
   const { values: flags } = commandLine;
   const { web, ingest } = config;
-  const alerts = optionsFromFlags(commandLine, config, logger);
+  const alerts = optionsFromFlags(commandLine, config, drops, logger);
   const { routePrefix } = alerts.web;
   const externalUrl = new URL(alerts.web.externalUrl);
   const [listenAddress, ...additionalAddresses] = alerts.listen;
-  const source = { file: flags['web.config.file'] || undefined, setting: '--web.config.file', routePrefix };
-  const access = { web: web ?? {}, ingest: ingest ?? { credentials: [], tenant_header: '' } };
+  const source = {
+    file: flags['web.config.file'] || web?.config_file,
+    setting: '--web.config.file or web.config_file',
+    routePrefix,
+  };
+  const access = { web: web ?? {}, ingest };
   const security = await openWebSecurity(source, access, { logger, passwordWorker: PASSWORD_WORKER });
-  const entrance = guardEntrance({ ...web, external_url: externalUrl, routePrefix }, security, logger);
+  const entrance = guardEntrance(
+    {
+      ...web,
+      external_url: externalUrl,
+      ownHosts: [...alerts.listen.map(({ host }) => host), web?.external_url?.hostname ?? '', ...alertsHostsOf(config)],
+      corsOrigin: flags['web.cors.origin'] ?? config.alerts.cors_origin,
+      routePrefix,
+    },
+    security,
+    logger,
+  );
   const ofKafka = clientSecretFiles({ stream: config.stream });
   const options = { ...processBasics(logger), config, services: ['alerts'], routePrefix };
-  const { version, metrics } = options;
+  const { version } = options;
   return assembleProcess(options, async ({ log, health: { readiness }, stopping }) => {
     const lastGood = new LastGood<string>('alerts', alerts.storagePath, alerts.file);
-    const host = { ...options, log, lastGood, readiness, isTls: security?.tls !== undefined };
-    const { dependencies, service, routes, files, reload, secretFiles, putAlerts } = await createAlertsParts(
-      alerts,
-      host,
-    );
+    const host = { ...options, log, lastGood, readiness, isTls: security.tls !== undefined };
+    const { dependencies, service, routes, files, reload, secretFiles, putAlerts, peerProblem } =
+      await createAlertsParts(alerts, host);
     if (configFile?.lastGood.refusal === undefined) configFile?.accept(logger);
-    const hasDefaultCors = (flags['web.cors.origin'] ?? config.alerts.cors_origin) === undefined;
-    reportExposure({ web, security, hasDefaultCors }, metrics, logger);
     const context = { log, config: () => config, localRoutes: routes, version, stopping };
     const ofConsole = consoleRoutes(
       { ...context, logger: logger.child({ component: 'console' }), now: Date.now },
@@ -65,11 +74,12 @@ export async function composeAlertsProcess(
         listenAddress,
         additionalAddresses,
         sendersAddress: web?.senders_listen_address,
+        readiness: { peers: peerProblem },
         listeningMessage: 'Listening on',
         routes: [refusingForgedPosts(alertsReloadRoute(routePrefix, reload), externalUrl), ...ofConsole, ...routes],
         logger,
         stopDeadlineMs: REQUESTS_STOP_MS,
-        ...defined({ security: entrance }),
+        security: entrance,
       },
       reported: { config: () => config },
       gate: { topics: alertsTopicSettings(config), awaitsTopics: true },
@@ -82,7 +92,7 @@ export async function composeAlertsProcess(
         settings: () => Promise.resolve({ externalUrl: alerts.web.externalUrl, tenant: '' }),
         findOwn: localService(putAlerts),
       },
-      secretFiles: () => [...ofKafka, ...(security?.secretFiles() ?? []), ...secretFiles()],
+      secretFiles: () => [...ofKafka, ...security.secretFiles(), ...secretFiles()],
     };
   });
 }

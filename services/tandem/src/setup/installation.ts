@@ -1,5 +1,4 @@
 // Gives `@tandem/doctor` the configuration and the drivers.
-import { openKeys } from '@tandem/access';
 import type { Inspected, Installation } from '@tandem/doctor';
 import { createLogger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { followSpread } from '@tandem/topics/setup';
@@ -22,7 +21,7 @@ export function inspectInstallation(argv: readonly string[]): Inspected {
 }
 
 export function installationOf(config: TandemConfig): Installation {
-  const { storage, stream, web, alerts } = config;
+  const { storage, stream } = config;
   const openSecurity = (): ReturnType<typeof securityOf> =>
     securityOf(config, createLogger({ level: 'error', format: 'logfmt' }));
   return {
@@ -39,11 +38,7 @@ export function installationOf(config: TandemConfig): Installation {
     },
     instancesTopic: (log) => instancesTopicOf(config, log),
     openLeases: () => openLeases(config, NO_LOGGER),
-    secretFiles: async () => [...clientSecretFiles(config), ...((await openSecurity())?.secretFiles() ?? [])],
-    async inspectAccess() {
-      const security = await openSecurity();
-      const hasDefaultCors = alerts.config_file !== undefined && alerts.cors_origin === undefined;
-      return { openKeys: openKeys({ web, security, hasDefaultCors }), warnings: security?.warnings ?? [] };
-    },
+    secretFiles: async () => [...clientSecretFiles(config), ...(await openSecurity()).secretFiles()],
+    accessWarnings: async () => (await openSecurity()).warnings,
   };
 }

@@ -33,6 +33,12 @@ const post = (body: string, headers: object = {}): RequestInit => ({
 const openStream = (init?: RequestInit): Promise<Response> =>
   fetch(`${tandem.server.url}${API}/events?view=session`, init);
 
+/** Returns the origin to which a preflight grants a post. */
+async function granted(where: string): Promise<string | null> {
+  const headers = { ...OTHER_ORIGIN, 'access-control-request-method': 'POST' };
+  return (await ask(where, { method: 'OPTIONS', headers })).headers.get('access-control-allow-origin');
+}
+
 function actionPaths(): readonly string[] {
   const names = Object.keys(allHandlers(tandem.context).actions);
   expect(names).not.toEqual([]);
@@ -65,11 +71,14 @@ describe('the API of a console without users', () => {
     ['a long list', '/actions/saveSilence', post(`{"filter":[${'1,'.repeat(70_000)}1]}`), 400, 'of all "filter"'],
     ['a stream without views', '/events', {}, 400, 'name 1 to 10 views'],
     ['a stream of too many views', `/events?${'view=session&'.repeat(11)}`, {}, 400, 'name 1 to 10 views'],
-    ['a view for another origin', '/views/session', { headers: OTHER_ORIGIN }, 403, 'web.external_url'],
-    ['a stream for another origin', '/events?view=session', { headers: OTHER_ORIGIN }, 403, 'other sites'],
   ])('refuses %s', async (_what, where, init, status, error) => {
     const answer = await ask(API + where, init);
     expect([answer.status, JSON.parse(answer.text)]).toEqual([status, { error: expect.stringContaining(error) }]);
+  });
+
+  test.each(['/views/session', '/events?view=session'])('refuses %s to another origin', async (where) => {
+    const answer = await ask(API + where, { headers: OTHER_ORIGIN });
+    expect([answer.status, answer.text]).toEqual([403, expect.stringContaining('web.allowed_origins')]);
   });
 
   test('runs no action for malformed JSON, a GET or another origin', async () => {
@@ -79,13 +88,11 @@ describe('the API of a console without users', () => {
     }
   });
 
-  test('grants other origins the alerts API, but no route of the console', async () => {
-    const headers = { ...OTHER_ORIGIN, 'access-control-request-method': 'POST' };
-    const granted = async (where: string): Promise<string | null> =>
-      (await ask(where, { method: 'OPTIONS', headers })).headers.get('access-control-allow-origin');
-    expect(await granted('/api/v2/silences')).toBe('*');
-    expect((await ask('/api/v2/alerts', post('[{"labels":{"a":"b"}}]', OTHER_ORIGIN))).status).toBe(200);
-    for (const where of [...actionPaths(), `${API}/views/session`]) expect(await granted(where)).toBeNull();
+  test('grants other origins neither the alerts API nor a route of the console', async () => {
+    expect((await ask('/api/v2/alerts', post('[{"labels":{"a":"b"}}]', OTHER_ORIGIN))).status).toBe(403);
+    for (const where of ['/api/v2/silences', ...actionPaths(), `${API}/views/session`]) {
+      expect(await granted(where)).toBeNull();
+    }
   });
 
   test('reports an unknown view in a stream, and goes on with the others', async () => {
@@ -112,7 +119,7 @@ describe('the API of a console without users', () => {
     // Reading fails if a connection was cut instead of ended.
     await Promise.all(streams.map((response) => readUntil(response)));
     expect(tandem.lines.filter((line) => /level=(?:warn|error) component=(?:web|console|process)/u.test(line))).toEqual(
-      [expect.stringContaining('any web page that an operator opens')],
+      [expect.stringContaining('web.allowed_origins')],
     );
   });
 });
@@ -137,11 +144,25 @@ describe('the console', () => {
     }
   });
 
-  test.each([
-    ['it is disabled', 'console: { mode: disabled }'],
-    ['it would show all tenants to anyone', 'ingest: { credentials: [{ bearer_token_file: $DIR/token, tenant: a }] }'],
-  ])('has only the pages about alerts if %s', async (_why, config) => {
-    await start(config, { token: 'a-token-of-the-tenant' });
+  test.each(["web: { allowed_origins: ['https://other.example'] }", "  cors_origin: 'https://other\\..*'"])(
+    'stays closed to a page to which the alerts API is opened by %s',
+    async (line) => {
+      const config = `stream: { partitions: 1 }\nalerts:\n  config_file: $DIR/alertmanager.yml\n${line}`;
+      tandem = await startGuarded(config, { 'alertmanager.yml': ALERTMANAGER_YML });
+      expect(await granted('/api/v2/silences')).toBe(OTHER_ORIGIN.origin);
+      expect((await ask('/api/v2/alerts', post('[{"labels":{"a":"b"}}]', OTHER_ORIGIN))).status).toBe(200);
+      expect((await ask(`${API}/views/session`, { headers: OTHER_ORIGIN })).status).toBe(403);
+    },
+  );
+
+  test('is closed if there are tokens and no users, whatever its mode', async () => {
+    const tokens = 'ingest: { credentials: [{ bearer_token_file: $DIR/token, tenant: a }] }';
+    await start(`${tokens}\nconsole: { mode: full }`, { token: 'a-token-of-the-tenant' });
+    expect([await scope(), (await ask(`${API}/views/alerts`)).status]).toEqual([401, 401]);
+  });
+
+  test('has only the pages about alerts if it is disabled', async () => {
+    await start('console: { mode: disabled }');
     expect(await scope()).toBe('alerts');
     const names = ['alerts', 'alertsStatus', 'overview', 'pairs', 'configuration'];
     const statuses = await Promise.all(names.map(async (name) => (await ask(`${API}/views/${name}`)).status));
@@ -154,8 +175,9 @@ describe('the console', () => {
     expect([await scope(), (await ask(`${API}/views/session`)).status]).toEqual([404, 404]);
   });
 
-  test('refuses a tenant’s user, even without roles', async () => {
-    const config = 'web: { config_file: $DIR/web.yml }\ningest: { credentials: [{ username: team, tenant: a }] }';
+  test('refuses a tenant’s user', async () => {
+    const config =
+      'web: { config_file: $DIR/web.yml, steering_users: [operator] }\ningest: { credentials: [{ username: team, tenant: a }] }';
     await start(config, { 'web.yml': usersYml('team', 'operator') });
     const headers = signedIn('team');
     expect((await ask(`${API}/views/session`, { headers })).status).toBe(403);
@@ -188,7 +210,9 @@ describe('the console', () => {
   });
 
   test('sends a removed user nothing more, and ends the stream', async () => {
-    await start('web: { config_file: $DIR/web.yml }', { 'web.yml': usersYml('leaving', 'staying') });
+    await start('web: { config_file: $DIR/web.yml, steering_users: [] }', {
+      'web.yml': usersYml('leaving', 'staying'),
+    });
     const open = (user: string): Promise<Response> =>
       fetch(`${tandem.server.url}${API}/events?view=pairs`, { headers: signedIn(user) });
     const leaving = await open('leaving');

@@ -1,5 +1,4 @@
-import { guardEntrance, refusingForgedPosts, reportExposure } from '@tandem/access';
-import { defined } from '@tandem/admin/defined';
+import { guardEntrance, refusingForgedPosts } from '@tandem/access';
 import { InstanceReader } from '@tandem/admin/status/instance-reader';
 import type { Instances } from '@tandem/admin/status/instances';
 import { findingsInLog } from '@tandem/doctor/process';
@@ -16,7 +15,7 @@ import { needsOf, type Readers } from '../../setup/log/needs.ts';
 import { pauseWatch } from '../../setup/log/pause-watch.ts';
 import { requiredTopics } from '../../setup/log/window-topics.ts';
 import { clientSecretFiles } from '../../setup/secret-files.ts';
-import { securityOf } from '../../setup/security.ts';
+import { alertsHostsOf, securityOf } from '../../setup/security.ts';
 import { assembleProcess, type ProcessCore, type ProcessParts, type TandemProcess } from '../assemble.ts';
 import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
@@ -85,7 +84,7 @@ async function pipelineParts(
     logger.child({ component: 'ingest' }),
     options.services.includes('ingest') ? sources : undefined,
   );
-  const isTls = security?.tls !== undefined;
+  const isTls = security.tls !== undefined;
   const built = await createServices(
     { ...options, isTls, instances, encoding: encoding.current, isLogFull: health.isFull },
     log,
@@ -123,11 +122,16 @@ async function pipelineParts(
   const hasSenders = hasAlerts || built.routes.some(({ takesSamples }) => takesSamples);
   const sendersAddress = hasSenders ? config.web.senders_listen_address : undefined;
   const webLogger = logger.child({ component: 'web' });
-  const entrance = guardEntrance({ ...config.web, senders_listen_address: sendersAddress }, security, webLogger);
-  if (hasAlerts || options.console !== undefined) {
-    const hasDefaultCors = hasAlerts && config.alerts.cors_origin === undefined;
-    reportExposure({ web: config.web, security, hasDefaultCors }, metrics, webLogger);
-  }
+  const entrance = guardEntrance(
+    {
+      ...config.web,
+      senders_listen_address: sendersAddress,
+      ownHosts: hasAlerts ? alertsHostsOf(config) : [],
+      corsOrigin: config.alerts.cors_origin,
+    },
+    security,
+    webLogger,
+  );
   const findings = findingsInLog(
     { ...context, ownReports },
     {
@@ -167,7 +171,7 @@ async function pipelineParts(
       logger: webLogger,
       maxBodyBytes: config.ingest.max_body_size,
       maxBytesInFlight: config.ingest.max_inflight_size,
-      ...defined({ security: entrance }),
+      security: entrance,
     },
     reported: { config: context.config, rules: built.packedRules },
     gate: { topics: requiredTopics(config), clustersTopic: topicName(config.stream.kafka.topic_prefix, 'clusters') },
@@ -186,7 +190,7 @@ async function pipelineParts(
     reloadables,
     loadedFiles: options.files?.all ?? [],
     pages: pipelinePages({ ...options, log, isTls, instances, config: current, putAlerts: built.putAlerts }),
-    secretFiles: () => [...clientSecretFiles(current()), ...(security?.secretFiles() ?? [])],
+    secretFiles: () => [...clientSecretFiles(current()), ...security.secretFiles()],
   };
 }
 

@@ -4,9 +4,9 @@ import { DEFAULT_ALERTS_SETTINGS } from '@tandem/alerts/flags';
 import { type RepartitionedLog, topicName } from '@tandem/log';
 import type { Destination } from '@tandem/notifier';
 
+import { labelDrops } from '../../setup/config/label-drops.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { postedOf } from '../trouble-pages.ts';
-import { labelDrops } from './alerts.ts';
 
 /** Its alerts are in the log, where they outlast any restart, and so they must stay valid through one. */
 const CONFIG: Destination['config'] = { alert_relabel_configs: [], survive_outages: true };

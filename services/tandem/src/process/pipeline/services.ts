@@ -68,7 +68,8 @@ export async function createServices(options: ServiceOptions, log: Repartitioned
 async function alerts(options: ServiceOptions, log: RepartitionedLog): Promise<Part> {
   const { config_file: file } = options.config.alerts;
   if (file === undefined) return {};
-  const { createSharedAlerts, tenantLabelDrops } = await import('./alerts.ts');
+  const { createSharedAlerts } = await import('./alerts.ts');
+  const { tenantLabelDrops } = await import('../../setup/config/label-drops.ts');
   const service = await createSharedAlerts(options, log, file);
   const { component, last } = stopConcurrently(service);
   return {

@@ -1,12 +1,16 @@
 import { existsSync } from 'node:fs';
 
+import type { AccessConfig } from '@tandem/access';
+import type { LabelDrops } from '@tandem/alerts/start';
+
 import type { ConfigFile } from './config-file.ts';
 import { DEFAULT_CONFIG_FILE } from './default-file.ts';
 import type { TandemConfig } from './schema.ts';
 
 /** The sections of the Tandem configuration that `tandem alerts` uses. `web` and `ingest` give users their roles. */
 export type AlertsTandemConfig = Pick<TandemConfig, 'storage' | 'stream' | 'alerts'> &
-  Partial<Pick<TandemConfig, 'web' | 'ingest' | 'dedup' | 'reload'>>;
+  Pick<AccessConfig, 'ingest'> &
+  Partial<Pick<TandemConfig, 'web' | 'console' | 'reload'>>;
 
 export interface AlertsTandemSources {
   /** The `--tandem.…` flags, without the prefix. */
@@ -20,6 +24,7 @@ export interface AlertsTandemSources {
 
 export interface LoadedAlertsTandem {
   readonly config: AlertsTandemConfig;
+  readonly drops: LabelDrops;
   readonly warnings: readonly string[];
   readonly source?: ConfigFile;
 }
@@ -49,7 +54,11 @@ export const ALERTS_TANDEM_DEFAULTS: AlertsTandemConfig = {
     },
   },
   alerts: { drop_labels: [], mode: 'all' },
+  ingest: { credentials: [], tenant_header: 'X-Scope-OrgID', default_tenant: 'anonymous' },
 };
+
+/** A copy of what `labelDrops` returns for the schema's defaults. */
+const DEFAULT_DROPS: LabelDrops = { dropLabels: new Set(['__replica__']), dropBeside: [] };
 
 /**
  * Loads the Tandem configuration for `tandem alerts`. The schema is imported only if something is configured.
@@ -60,12 +69,16 @@ export async function alertsTandemConfig(sources: AlertsTandemSources): Promise<
   const { flags, file, storagePath } = sources;
   if (isUnconfigured(sources)) {
     const storage = storagePath === undefined ? ALERTS_TANDEM_DEFAULTS.storage : { path: storagePath };
-    return { config: { ...ALERTS_TANDEM_DEFAULTS, storage }, warnings: [] };
+    return { config: { ...ALERTS_TANDEM_DEFAULTS, storage }, drops: DEFAULT_DROPS, warnings: [] };
   }
-  const [{ sourcesOf }, { ConfigFile: Source }] = await Promise.all([import('./load.ts'), import('./config-file.ts')]);
+  const [{ sourcesOf }, { ConfigFile: Source }, { labelDrops }] = await Promise.all([
+    import('./load.ts'),
+    import('./config-file.ts'),
+    import('./label-drops.ts'),
+  ]);
   const argv = [...flags, ...(storagePath === undefined ? [] : [`--storage.path=${storagePath}`])];
   const source = new Source(() => sourcesOf(argv, file));
-  return { ...source.loaded, source };
+  return { ...source.loaded, drops: labelDrops(source.loaded.config), source };
 }
 
 /** An empty environment variable counts as unset. An empty path is left for the schema to reject. */

@@ -9,9 +9,7 @@ export const consoleSection = section({
   mode: z
     .enum(['full', 'read-only', 'disabled'])
     .optional()
-    .describe(
-      'What the console allows. If unset, it is `full`, but refuses everyone if there are ingest.credentials and no users.',
-    ),
+    .describe('What the console allows. If unset, it is `full`.'),
   alerts_url: url()
     .optional()
     .describe(

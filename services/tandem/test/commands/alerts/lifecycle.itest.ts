@@ -139,15 +139,42 @@ describe('a running tandem alerts', () => {
     expect((await fetch(`${peer.url}/-/reload`)).status).toBe(405);
   });
 
-  test('requires a password if the web configuration has users', async () => {
-    const folder = tempDir('alerts-users');
-    folders.push(folder);
-    const file = path.join(folder.path, 'web.yml');
-    writeFileSync(file, `basic_auth_users: { alice: ${hashSync('opensesame', 4)} }\n`);
-    const peer = await start({ dir: folder.path, flags: [`--web.config.file=${file}`] });
-    expect((await fetch(`${peer.url}/-/healthy`)).status).toBe(401);
-    const authorization = `Basic ${Buffer.from('alice:opensesame').toString('base64')}`;
-    expect((await fetch(`${peer.url}/-/healthy`, { headers: { authorization } })).status).toBe(200);
+  test.each(['--web.config.file=web.yml', '--tandem.web.config-file=web.yml'])(
+    'requires a password for all but the health checks with %s',
+    async (flag) => {
+      const folder = tempDir('alerts-users');
+      folders.push(folder);
+      writeFileSync(path.join(folder.path, 'web.yml'), `basic_auth_users: { alice: ${hashSync('opensesame', 4)} }\n`);
+      const peer = await start({ dir: folder.path, flags: [flag] });
+      expect((await fetch(`${peer.url}/-/healthy`)).status).toBe(200);
+      expect((await fetch(`${peer.url}/api/v2/status`)).status).toBe(401);
+      const authorization = `Basic ${Buffer.from('alice:opensesame').toString('base64')}`;
+      expect((await fetch(`${peer.url}/api/v2/status`, { headers: { authorization } })).status).toBe(200);
+    },
+  );
+
+  test('takes web.external_url without making its path a route prefix', async () => {
+    const peer = await start({ flags: ['--tandem.web.external-url=https://tandem.example/tandem/'] });
+    const headers = { origin: 'https://tandem.example', 'x-forwarded-host': 'tandem.example' };
+    expect((await fetch(`${peer.url}/api/v2/status`, { headers })).status).toBe(200);
+  });
+
+  test('without settings, merges a pair’s alerts, keeps tenants apart and refuses other pages', async () => {
+    const peer = await start({});
+    const url = `${peer.url}/api/v2/alerts`;
+    const post = async (__replica__: string, more: Readonly<Record<string, string>> = {}): Promise<number> => {
+      const headers = { 'content-type': 'application/json', ...more };
+      const body = JSON.stringify([{ labels: { alertname: 'Pair', __replica__ } }]);
+      return (await fetch(url, { method: 'POST', headers, body })).status;
+    };
+    expect([await post('a'), await post('b'), await post('a', { 'x-scope-orgid': 'shop' })]).toEqual([200, 200, 200]);
+    expect(await post('a', { origin: 'https://other.example' })).toBe(403);
+    expect((await fetch(url, { headers: { 'x-forwarded-host': 'other.example' } })).status).toBe(403);
+    const alerts = (await (await fetch(url)).json()) as readonly { labels: unknown }[];
+    expect(alerts).toHaveLength(2);
+    expect(alerts.map(({ labels }) => labels)).toEqual(
+      expect.arrayContaining([{ alertname: 'Pair' }, { alertname: 'Pair', tandem_tenant: 'shop' }]),
+    );
   });
 
   test('merges alerts that differ only in alerts.drop_labels', async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 
-import { labelDrops } from '../../../src/process/pipeline/alerts.ts';
+import { labelDrops } from '../../../src/setup/config/label-drops.ts';
 import { configFromText } from '../../../src/setup/config/load.ts';
 
 test('alerts lose all replica labels, and a tenant’s own only beside its cluster label', () => {

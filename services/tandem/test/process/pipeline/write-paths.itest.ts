@@ -118,7 +118,7 @@ describe('a sender that has kept the path of its store', () => {
     const post = async (path: string, headers: Readonly<Record<string, string>>): Promise<number> =>
       (await call(url + path, { method: 'POST', headers, body: '[]' })).status;
     expect(await post('/api/v2/alerts', {})).toBe(401);
-    expect(await post('/api/v2/alerts', { origin: 'http://page.example' })).toBe(401);
+    expect(await post('/api/v2/alerts', { origin: 'http://page.example' })).toBe(403);
     expect(await post('/alertmanager/api/v2/alerts', signedIn('steerer'))).toBe(404);
     const metrics = await (await fetch(`${url}/metrics`, { headers: signedIn('steerer') })).text();
     expect(metrics.match(/(?<=^tandem_http_refused_alert_posts_total).*/gmu)).toEqual([

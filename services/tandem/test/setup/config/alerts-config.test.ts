@@ -14,9 +14,18 @@ async function configOf(sources: Partial<AlertsTandemSources> = {}) {
 
 describe('the Tandem configuration of tandem alerts', () => {
   test('equals the schema’s defaults if nothing is configured', async () => {
-    const { storage, stream, alerts } = configFromText('');
-    expect(ALERTS_TANDEM_DEFAULTS).toStrictEqual({ storage, stream, alerts });
+    const { storage, stream, alerts, ingest } = configFromText('');
+    const { credentials, tenant_header, default_tenant } = ingest;
+    const tenants = { credentials, tenant_header, default_tenant };
+    expect(ALERTS_TANDEM_DEFAULTS).toStrictEqual({ storage, stream, alerts, ingest: tenants });
     expect(await configOf()).toStrictEqual(ALERTS_TANDEM_DEFAULTS);
+  });
+
+  test('drops the same labels with and without the schema', async () => {
+    const sources = { flags: [], file: undefined, storagePath: undefined, environment: {} };
+    const { drops } = await alertsTandemConfig(sources);
+    expect(drops.dropLabels).toContain('__replica__');
+    expect((await alertsTandemConfig({ ...sources, flags: ['--alerts.mode=all'] })).drops).toEqual(drops);
   });
 
   test('applies --storage.path with and without the schema', async () => {

@@ -134,7 +134,7 @@ async function expectRefusals(url: string, request: Request, isSending = false):
 async function expectNoForgery(url: string, request: Request): Promise<void> {
   const preflight = { ...CROSS_SITE, 'access-control-request-method': request.method };
   const { status, headers } = await call(url + request.path, { method: 'OPTIONS', headers: preflight });
-  expect([status, headers.get('access-control-allow-origin')]).toEqual([401, null]);
+  expect([status, headers.get('access-control-allow-origin')]).toEqual([403, null]);
   const body = Buffer.from(request.body ?? '');
   for (const type of [{}, { 'content-type': 'text/plain' }, { 'content-type': 'application/x-www-form-urlencoded' }]) {
     const forged = { method: 'POST', path: request.path, headers: type, body };
@@ -314,7 +314,7 @@ describe('tandem alerts with roles, under a route prefix', () => {
   test('does not start without the users', async () => {
     const flags = [`--config.file=${alerts.configFile}`, '--web.listen-address=127.0.0.1:0'];
     const { exit, output } = await runTandem(['alerts', ...flags], { cwd: folder.path });
-    expect(output).toContain('--web.config.file, which defines the users, is not set');
+    expect(output).toContain('--web.config.file or web.config_file, which defines the users, is not set');
     expect(exit.code).not.toBe(0);
   });
 });

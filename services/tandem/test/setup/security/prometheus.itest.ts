@@ -58,7 +58,7 @@ describeWithPrometheus('a real Prometheus that sends to tandem up with credentia
     writeFileSync(path.join(folder.path, 'web.yml'), usersYml('alice', 'operator'));
     writeFileSync(tokenFile, 'token-of-team2\n');
     const config = `
-web: { config_file: web.yml }
+web: { config_file: web.yml, steering_users: [operator] }
 ingest:
   credentials:
     - { username: alice, tenant: team1 }

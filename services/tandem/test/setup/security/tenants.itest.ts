@@ -13,10 +13,11 @@ import {
   writing,
 } from './guarded-process.ts';
 
-/** It has no roles, because a tenant's user is confined without them too. */
+/** It has no sending_users, because a tenant's user is confined without that list too. */
 const CONFIG = `
 web:
   config_file: $DIR/web.yml
+  steering_users: [admin]
   enable_lifecycle: true
   senders_listen_address: 127.0.0.1:0
   allowed_hosts: [localhost]
@@ -69,7 +70,7 @@ test('a tenant’s user is refused every route but those of its own data, each a
 });
 
 test('the senders’ address serves an operator no more than a sender', async () => {
-  expect(await admitted(senders, 'admin')).toEqual([...HEALTH, 'POST /api/v2/alerts']);
+  expect(await admitted(senders, 'admin')).toEqual(await admitted(senders, 'one'));
 });
 
 function withUser(
