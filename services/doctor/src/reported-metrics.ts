@@ -74,7 +74,6 @@ export const REPORTED = [
   'tandem_rollup_alerting_group_behind_seconds',
   'tandem_http_requests_not_admitted_total',
   'tandem_http_refused_alert_posts_total',
-  'tandem_web_open_to_pages',
   'tandem_secret_file_trouble',
   'tandem_log_disk_full',
   'tandem_log_waits_for',
@@ -98,7 +97,6 @@ export const REPORTED = [
   'alertmanager_config_last_reload_successful',
   'alertmanager_notifications_failed_total',
   'tandem_alerts_failing_notifications',
-  'tandem_alerts_replica_label_alerts_total',
   'tandem_alerts_local_copy_errors_total',
 ] as const;
 

@@ -468,14 +468,6 @@ const ROWS: readonly Row[] = [
     link: '#/notifications',
   },
   {
-    metrics: ['tandem_alerts_replica_label_alerts_total'],
-    when: grew,
-    health: 'warning',
-    problem: (list) => `Alerts keep the replica label ${list('label')}, so a pair pages twice.`,
-    remedy: 'Add that label to alerts.drop_labels, and restart "tandem alerts".',
-    link: '#/alerts',
-  },
-  {
     metrics: ['tandem_alerts_local_copy_errors_total'],
     when: (series, { config }) => grew(series) && config.stream.driver === 'kafka',
     health: 'warning',
