@@ -11,6 +11,7 @@ import {
   withoutTestVariables,
 } from '@tandem/testing';
 
+import { ADMIN, ADMIN_USERS } from '../../harness/stage/admin-user.ts';
 import { withCompactEncoding } from '../../harness/stage/compact-encoding.ts';
 import { USER } from './brokers.ts';
 import type { Client } from './client.ts';
@@ -47,7 +48,7 @@ export function configure(dir: string, volume: SecretVolume, { brokers, redis, s
   const sasl = { mechanism: 'scram-sha-512', username: USER, password_file: volume.pathOf('kafka') };
   const kafka = { brokers, replication_factor: 3, tls: { enabled: true, ...tls }, sasl };
   const own = JSON.stringify({
-    web: { config_file: 'web.yml', allowed_hosts: ['127.0.0.1'], allowed_origins: [] },
+    web: { config_file: 'web.yml', steering_users: [ADMIN] },
     stream: { driver: 'kafka', partitions: PARTITIONS, kafka },
     lease: { driver: 'redis', redis: { url: redis, password_file: volume.pathOf('redis'), tls } },
     ingest: { credentials: [{ bearer_token_file: volume.pathOf('sender'), any_tenant: true }] },
@@ -56,6 +57,7 @@ export function configure(dir: string, volume: SecretVolume, { brokers, redis, s
   });
   writeFileSync(join(dir, 'tandem.yaml'), withCompactEncoding(own));
   write('web.yml', {
+    basic_auth_users: ADMIN_USERS,
     tls_server_config: { cert_file: volume.pathOf('server.crt'), key_file: volume.pathOf('server.key') },
   });
   write('rules.yml', RULES);
@@ -125,6 +127,6 @@ export class Services {
 
 async function flagsOf(service: Service, name: string): Promise<readonly string[]> {
   if (service !== 'alerts') return ['--config.file=tandem.yaml'];
-  const files = ['--config.file=alertmanager.yml', '--tandem.config-file=tandem.yaml', '--web.config.file=web.yml'];
+  const files = ['--config.file=alertmanager.yml', '--tandem.config-file=tandem.yaml'];
   return [...files, `--cluster.peer-name=${name}`, `--cluster.listen-address=127.0.0.1:${await freePort()}`];
 }

@@ -16,6 +16,7 @@ import {
 import { SteadySender } from '../../../harness/load/steady-sender.ts';
 import { bodyOf, post } from '../../../harness/load/write-request.ts';
 import { LoopbackServer, readBody } from '../../../harness/servers/loopback-server.ts';
+import { ADMIN, ADMIN_USERS, AS_ADMIN } from '../../../harness/stage/admin-user.ts';
 import { type Backend, redisConfig } from '../../../harness/stage/backend.ts';
 import { FAST_DISCOVERY } from '../../../harness/stage/prometheus.ts';
 import { PrometheusApi } from './prometheus-api.ts';
@@ -98,7 +99,7 @@ route: { receiver: team, group_wait: 0s, group_by: [alertname] }
 receivers: [{ name: team, webhook_configs: [{ url: '${receiverUrl}/webhook' }] }]
 `;
   const config = `${backend.config}
-web: { enable_lifecycle: true }
+web: { enable_lifecycle: true, config_file: web.yml, steering_users: [${ADMIN}], open_metrics: true }
 ingest: { credentials: [{ bearer_token_file: token, any_tenant: true }] }
 dedup:
   update_timeout: 1s
@@ -119,7 +120,8 @@ forward:
 alerts: { config_file: alerts-0.yml }
 `;
   const rules = { 'rules.yml': ROLLUP_RULES, 'team.yml': 'groups: []\n' };
-  const files = { 'tandem.yaml': config, ...rules, 'alerts-0.yml': routes, token: TOKEN };
+  const users = JSON.stringify({ basic_auth_users: ADMIN_USERS });
+  const files = { 'tandem.yaml': config, 'web.yml': users, ...rules, 'alerts-0.yml': routes, token: TOKEN };
   for (const [name, text] of Object.entries(files)) await writeFile(join(dir, name), text);
   // A tenant's rules need a topic of their own.
   const { exit, output } = await runTandem(['topics', 'create', '--config.file=tandem.yaml'], { cwd: dir });
@@ -154,7 +156,7 @@ async function watch(processes: readonly Process[], defer: Defer): Promise<Prome
 export async function postAlert({ urlOf }: Installation, alertname: string): Promise<void> {
   const response = await fetch(`${urlOf('alerts')}/api/v2/alerts`, {
     method: 'POST',
-    headers: { 'content-type': 'application/json' },
+    headers: { ...AUTHORIZED, 'content-type': 'application/json' },
     body: JSON.stringify([{ labels: { alertname }, endsAt: new Date(Date.now() + 3_600_000) }]),
   });
   if (!response.ok) throw new Error(`cannot post an alert: ${await response.text()}`);
@@ -180,5 +182,5 @@ export async function sendBadly({ urlOf }: Installation): Promise<void> {
 
 export async function reloadBrokenFiles({ dir, processes }: Installation): Promise<void> {
   for (const name of ['rules.yml', 'team.yml', 'alerts-0.yml']) await appendFile(join(dir, name), 'broken: [');
-  for (const { url } of processes) await (await fetch(`${url}/-/reload`, { method: 'POST' })).text();
+  for (const { url } of processes) await (await fetch(`${url}/-/reload`, { method: 'POST', headers: AS_ADMIN })).text();
 }
