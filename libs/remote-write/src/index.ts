@@ -44,6 +44,7 @@ export { checkEncoding, protocolOf, REQUEST_HEADERS, WRITTEN_HEADERS, type Proto
 export {
   type Identity,
   type HaLabels,
+  recognisesOperator,
   type SampledTarget,
   scan,
   type ScanResult,
@@ -62,6 +63,8 @@ export {
   type SplitOptions,
   type SplitResult,
 } from './operations/split.ts';
+export { separateByLabel } from './operations/separate.ts';
+export { hasSiteInName, nameWithSite } from './operations/site-label.ts';
 export { type Sharding, shardOfLabels } from './operations/sharding.ts';
 export { unpairedSeries, type UnpairedSeries } from './operations/unpaired-series.ts';
 export { staleMarkers } from './operations/stale-markers.ts';

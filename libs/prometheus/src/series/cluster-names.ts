@@ -1,4 +1,5 @@
 import { compileAnchored } from './matcher.ts';
+import { partsOfName } from './operator-names.ts';
 
 /** What an operator has said about the values of the cluster label. Each entry is a pattern for a whole value. */
 export interface DeclaredNames {
@@ -31,8 +32,16 @@ export function isOnlyLabel(role: NameRole): boolean {
   return role === 'label' || role === 'unlisted';
 }
 
-/** Returns a test for whole names. A pattern that does not compile matches none. */
+/**
+ * Returns a test for whole names. `eu/monitoring/k8s` also matches if `eu` or `monitoring/k8s` does, because those are
+ * the values of its labels. A pattern that does not compile matches none.
+ */
 export function matchesAny(patterns: readonly string[]): (name: string) => boolean {
   const compiled = patterns.map(compileAnchored);
-  return (name) => compiled.some((each) => each.ok && each.value.matches(name));
+  const matches = (text: string): boolean => compiled.some((each) => each.ok && each.value.matches(text));
+  return (name) => {
+    if (matches(name)) return true;
+    const parts = compiled.length === 0 ? undefined : partsOfName(name);
+    return parts !== undefined && ((parts.site !== '' && matches(parts.site)) || matches(parts.resource));
+  };
 }

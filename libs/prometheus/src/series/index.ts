@@ -18,6 +18,20 @@ export {
   patternSizeProblem,
 } from './matcher.ts';
 export { MatcherSet } from './matcher-set.ts';
+export {
+  clusterOfSeries,
+  labelsOfCluster,
+  labelsOfParts,
+  type NameParts,
+  namingLabels,
+  operatorName,
+  partsOfName,
+  partsOfSeries,
+  POD_LABEL,
+  RESOURCE_LABEL,
+  SITE_LABEL,
+  siteOfPair,
+} from './operator-names.ts';
 export { failure, type Outcome, success } from '@tandem/go/outcome';
 export { SampleSet } from './sample-set.ts';
 export {

@@ -1,4 +1,4 @@
-import { type Fingerprint, LabelHasher, toHex } from '@tandem/prometheus/series';
+import { type Fingerprint, LabelHasher, POD_LABEL, RESOURCE_LABEL, SITE_LABEL, toHex } from '@tandem/prometheus/series';
 
 import type { Failure } from '../problem.ts';
 import { spanEquals, textOf } from '../protobuf/cursor.ts';
@@ -19,6 +19,20 @@ export interface TenantLabels extends HaLabels {
   readonly extraReplicaLabels?: readonly string[];
   /** The default HA labels, present only if the tenant overrides them. */
   readonly defaults?: HaLabels;
+}
+
+/**
+ * Whether a tenant's pairs may also have the labels of the Prometheus Operator. They may not if its settings give those
+ * labels another meaning.
+ */
+export function recognisesOperator({ clusterLabel, replicaLabel, extraReplicaLabels = [] }: TenantLabels): boolean {
+  const isTaken = (name: string): boolean => name === POD_LABEL || name === RESOURCE_LABEL;
+  return clusterLabel === SITE_LABEL && !isTaken(replicaLabel) && !extraReplicaLabels.some(isTaken);
+}
+
+export interface ScannedLabels extends HaLabels {
+  /** The summary says whether the request may have a further label of this name. */
+  readonly watchedLabel?: string | undefined;
 }
 
 /**
@@ -54,6 +68,8 @@ export interface Summary {
   readonly downSamples: number;
   /** The `up` series that a {@link TargetSampler} has asked for, if there are any. */
   readonly sampledTargets?: readonly SampledTarget[];
+  /** It is set if a series has the `watchedLabel`. In 2.0, any symbol with that text counts. */
+  readonly hasWatchedLabel?: boolean;
 }
 
 export interface SampledTarget extends Pick<DecodedSeries, 'labels' | 'samples'> {
@@ -85,11 +101,12 @@ const MAX_SAMPLED_BYTES = 2048;
 export function scan(
   protocol: Protocol,
   data: Uint8Array,
-  { clusterLabel, replicaLabel }: HaLabels,
+  { clusterLabel, replicaLabel, watchedLabel }: ScannedLabels,
   seriesLimits?: SeriesLimits,
   sampler?: TargetSampler,
 ): ScanResult {
-  return walkOver(protocol, data, { clusterLabel, replicaLabel, checkUtf8: true, seriesLimits }, (walker) => {
+  const options = { clusterLabel, replicaLabel, watchedLabel, checkUtf8: true, seriesLimits };
+  return walkOver(protocol, data, options, (walker) => {
     const targets = new Targets(walker, sampler);
     walker.walk.beginSum();
     // The walk pauses at every `up` series.
@@ -191,6 +208,7 @@ function summaryOf(walker: Walker, { down, upSamples, downSamples, sampled }: Ta
     upSamples,
     downSamples,
   };
+  if (walker.field('hasWatchedLabel') !== 0) Object.assign(summary, { hasWatchedLabel: true });
   return sampled.length === 0 ? summary : Object.assign(summary, { sampledTargets: sampled });
 }
 

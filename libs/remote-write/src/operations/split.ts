@@ -1,4 +1,4 @@
-import { shardOf } from '@tandem/prometheus/series';
+import { type NameParts, shardOf } from '@tandem/prometheus/series';
 
 import type { Failure } from '../problem.ts';
 import { spanEquals, textOf } from '../protobuf/cursor.ts';
@@ -8,6 +8,7 @@ import { guard, WalkError } from '../wire/walk-error.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 import { type HaLabels, scan, type Summary } from './scan.ts';
 import { type Sharding, shardOfTarget, targetsOfSeries } from './sharding.ts';
+import { nameWithSite, SiteLabel } from './site-label.ts';
 
 const DEFAULT_MAX_GROUPS = 4096;
 
@@ -35,6 +36,8 @@ export interface SplitOptions extends HaLabels {
   /** Says how a cluster is spread. By default none is. */
   readonly shardingOf?: (cluster: string) => Sharding;
   readonly named?: NamedPair;
+  /** Replaces {@link nameWithSite}, which names a cluster that is not `named`. */
+  readonly nameOf?: (parts: NameParts, replica: string) => string;
   /** More groups than this are refused (`too-many-groups`). Default 4096. */
   readonly maxGroups?: number;
 }
@@ -102,7 +105,10 @@ interface OpenGroup {
 
 /** Caches the previous series' pair, because most requests have only one. */
 interface CachedPair extends Sharding {
+  /** It is empty for series of no cluster. */
+  readonly name: string;
   readonly cluster: Uint8Array;
+  readonly site: Uint8Array;
   /** It is empty for series without one. */
   readonly replica: Uint8Array;
   /** The groups seen so far, indexed by shard. */
@@ -116,6 +122,8 @@ class Grouping {
   readonly #maxGroups: number;
   readonly #shardingOf: (cluster: string) => Sharding;
   readonly #readTargets: () => readonly number[];
+  readonly #nameOf: NonNullable<SplitOptions['nameOf']>;
+  readonly #site: SiteLabel;
   readonly #groups = new Map<string, OpenGroup>();
   /** Overrides from `named`, in UTF-8. */
   readonly #cluster: Uint8Array | undefined;
@@ -133,6 +141,8 @@ class Grouping {
     this.#maxGroups = options.maxGroups ?? DEFAULT_MAX_GROUPS;
     this.#shardingOf = options.shardingOf ?? (() => ({ shards: 1 }));
     this.#readTargets = readTargets;
+    this.#nameOf = options.nameOf ?? nameWithSite;
+    this.#site = new SiteLabel(walker, options);
     const { cluster, replica } = options.named ?? {};
     this.#cluster = cluster === undefined ? undefined : Buffer.from(cluster);
     this.#replica = replica === undefined ? undefined : Buffer.from(replica);
@@ -149,7 +159,7 @@ class Grouping {
 
   #groupOfSeries(): OpenGroup {
     const pair = this.#pairOfSeries();
-    if (pair === undefined) {
+    if (pair === undefined || pair.name === '') {
       return this.#getOrCreateGroup({ kind: 'series', partition: (this.#walker.series.low >>> 0) % this.#partitions });
     }
     const shard = this.#shardOfSeries(pair);
@@ -166,20 +176,27 @@ class Grouping {
   #pairOfSeries(): CachedPair | undefined {
     const { series, cursor } = this.#walker;
     const { clusterFrom, clusterTo, replicaFrom, replicaTo } = series;
-    if (this.#cluster === undefined && clusterFrom === clusterTo) return undefined;
+    if (this.#cluster === undefined) {
+      this.#site.read();
+      if (clusterFrom === clusterTo && this.#site.from === this.#site.to) return undefined;
+    }
     if (this.#replica === undefined && replicaFrom === replicaTo && !this.#isByCluster) return undefined;
     if (this.#cachedPair !== undefined && this.#belongsTo(this.#cachedPair)) return this.#cachedPair;
     const cluster = this.#cluster ?? cursor.data.slice(clusterFrom, clusterTo);
     const replica = this.#replica ?? cursor.data.slice(replicaFrom, replicaTo);
-    this.#cachedPair = { ...this.#shardingOf(textOf(cluster, 0, cluster.length)), cluster, replica, groups: [] };
+    const site = cursor.data.slice(this.#site.from, this.#site.to);
+    const parts = { site: textOf(site, 0, site.length), resource: textOf(cluster, 0, cluster.length) };
+    const name = this.#cluster === undefined ? this.#nameOf(parts, textOf(replica, 0, replica.length)) : parts.resource;
+    this.#cachedPair = { ...this.#shardingOf(name), name, cluster, site, replica, groups: [] };
     return this.#cachedPair;
   }
 
-  #belongsTo({ cluster, replica }: CachedPair): boolean {
+  #belongsTo({ cluster, site, replica }: CachedPair): boolean {
     const { series, cursor } = this.#walker;
     const { clusterFrom, clusterTo, replicaFrom, replicaTo } = series;
     return (
       (this.#cluster !== undefined || spanEquals(cursor.data, clusterFrom, clusterTo, cluster)) &&
+      spanEquals(cursor.data, this.#site.from, this.#site.to, site) &&
       (this.#replica !== undefined || spanEquals(cursor.data, replicaFrom, replicaTo, replica))
     );
   }
@@ -204,8 +221,8 @@ class Grouping {
   }
 }
 
-function keyOf({ cluster, replica, shards }: CachedPair, shard: number): GroupKey {
-  const names = { cluster: textOf(cluster, 0, cluster.length), replica: textOf(replica, 0, replica.length) };
+function keyOf({ name, replica, shards }: CachedPair, shard: number): GroupKey {
+  const names = { cluster: name, replica: textOf(replica, 0, replica.length) };
   const place = shards > 1 ? { shard } : {};
   return replica.length === 0
     ? { kind: 'single', cluster: names.cluster, ...place }

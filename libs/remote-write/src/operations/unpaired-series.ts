@@ -4,6 +4,7 @@ import type { Protocol } from '../protocol.ts';
 import { CurrentItem } from '../wire/current-item.ts';
 import { type Walker, walkOver } from '../wire/walker.ts';
 import type { HaLabels } from './scan.ts';
+import { nameWithSite, SiteLabel } from './site-label.ts';
 import type { NamedPair } from './split.ts';
 
 /** The series of a request that have one value of the cluster label. */
@@ -33,7 +34,7 @@ export function unpairedSeries(
   named: NamedPair = {},
 ): UnpairedSeries | Failure {
   return walkOver(protocol, data, labels, (walker) => {
-    const names = new SeriesByName(walker, named.cluster);
+    const names = new SeriesByName(walker, labels, named.cluster);
     const item = new CurrentItem(walker);
     const { series } = walker;
     while (walker.next()) {
@@ -56,10 +57,12 @@ class SeriesByName {
   readonly byCluster = new Map<string, NamedSeries>();
   readonly #walker: Walker;
   readonly #named: string | undefined;
+  readonly #site: SiteLabel;
   /** Most requests have only one value. */
-  #last: { readonly value: Uint8Array; readonly entry: NamedSeries } | undefined;
+  #last: { readonly value: Uint8Array; readonly site: Uint8Array; readonly entry: NamedSeries } | undefined;
 
-  constructor(walker: Walker, named: string | undefined) {
+  constructor(walker: Walker, labels: HaLabels, named: string | undefined) {
+    this.#site = new SiteLabel(walker, labels);
     this.#walker = walker;
     this.#named = named;
   }
@@ -76,11 +79,17 @@ class SeriesByName {
     const { series, cursor } = this.#walker;
     const from = series.clusterFrom;
     const to = series.clusterTo - from > MAX_CLUSTER_BYTES ? from : series.clusterTo;
-    if (this.#last !== undefined && spanEquals(cursor.data, from, to, this.#last.value)) return this.#last.entry;
-    const cluster = this.#named ?? (from === to ? '' : textOf(cursor.data, from, to));
+    this.#site.read();
+    const siteFrom = this.#site.from;
+    const siteTo = this.#site.to - siteFrom > MAX_CLUSTER_BYTES ? siteFrom : this.#site.to;
+    const last = this.#last;
+    if (last && spanEquals(cursor.data, from, to, last.value) && spanEquals(cursor.data, siteFrom, siteTo, last.site))
+      return last.entry;
+    const resource = from === to ? '' : textOf(cursor.data, from, to);
+    const cluster = this.#named ?? nameWithSite({ site: textOf(cursor.data, siteFrom, siteTo), resource });
     const entry = this.byCluster.get(cluster) ?? { hasUp: false, oldestMs: Infinity, newestMs: -Infinity };
     this.byCluster.set(cluster, entry);
-    this.#last = { value: cursor.data.subarray(from, to), entry };
+    this.#last = { value: cursor.data.subarray(from, to), site: cursor.data.subarray(siteFrom, siteTo), entry };
     return entry;
   }
 }

@@ -23,6 +23,8 @@ const MIB = 1_048_576;
 export interface WalkOptions {
   readonly clusterLabel: string | null;
   readonly replicaLabel: string | null;
+  /** The field `hasWatchedLabel` says whether the walk has come across this name. */
+  readonly watchedLabel?: string | undefined;
   /** Compute each series' fingerprint. */
   readonly fingerprints?: boolean;
   /** Refuse labels that are not UTF-8. */
@@ -38,6 +40,7 @@ export interface WalkOptions {
 /** These constants must match `memory.as`. */
 const CLUSTER_NAME = 0x10000;
 const REPLICA_NAME = 0x14000;
+const WATCHED_NAME = 0x18000;
 const METRIC_FILTER = 0x90000;
 const MAX_NAME = 0x4000;
 const TIMES = 0x5f0 / 8;
@@ -77,6 +80,7 @@ export const REQUEST_FIELD = {
   suspectSeries: 22,
   recodedLength: 23,
   valuesAt: 24,
+  hasWatchedLabel: 25,
 } as const;
 /** These are read for every label, where a look-up by name would cost more than the rest of the work. */
 const LABELS_AT = REQUEST + REQUEST_FIELD.labelsAt;
@@ -122,13 +126,14 @@ export class Walker {
     this.#words = instance.words;
     const clusterLength = putName(instance, CLUSTER_NAME, options.clusterLabel);
     const replicaLength = putName(instance, REPLICA_NAME, options.replicaLabel);
+    const watchedLength = putName(instance, WATCHED_NAME, options.watchedLabel ?? null);
     const { seriesLimits: limits } = options;
     if (limits !== undefined) {
       const { maxNameBytes, maxValueBytes, maxLabels, maxExpandedBytes = 256 * MIB } = limits;
       this.#words.set([maxNameBytes, maxValueBytes, maxLabels, Math.ceil(maxExpandedBytes / MIB)], LIMITS);
     }
     if (options.metrics !== undefined) instance.bytes.set(options.metrics.bits, METRIC_FILTER);
-    this.walk.begin(protocol === 'v1' ? 1 : 2, length, flagsOf(options), clusterLength, replicaLength);
+    this.walk.begin(protocol === 'v1' ? 1 : 2, length, flagsOf(options), clusterLength, replicaLength, watchedLength);
     this.cursor = new Cursor(instance.bytes.subarray(DATA, DATA + length));
     this.series = new SeriesState(instance, this.field('itemsAt'));
   }

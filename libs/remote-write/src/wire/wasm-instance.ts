@@ -30,7 +30,14 @@ export interface WalkExports {
   /** Counts the exact needs for {@link countedBytes}. After a trap, the counts cover the input up to the problem. */
   count(protocol: number, length: number): void;
   countedBytes(protocol: number, length: number): number;
-  begin(protocol: number, length: number, purpose: number, clusterLength: number, replicaLength: number): void;
+  begin(
+    protocol: number,
+    length: number,
+    purpose: number,
+    clusterLength: number,
+    replicaLength: number,
+    watchedLength: number,
+  ): void;
   next(): number;
   rewriteNext(dropped: number): number;
   /** Lists the next batch of items, optionally rewriting their series. Returns 0 at the end. */

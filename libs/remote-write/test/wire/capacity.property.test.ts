@@ -51,7 +51,7 @@ function walked(
   }
   instance.bytes.fill(0xaa, end, end + 4096);
   try {
-    walk.begin(protocol, bytes.length, FINGERPRINTS_AND_UTF8, 0, 0);
+    walk.begin(protocol, bytes.length, FINGERPRINTS_AND_UTF8, 0, 0, 0);
     for (let found = walk.next(); found > 0; found = walk.next())
       results.push([...words.subarray(SERIES, SERIES + WORDS)]);
   } catch {

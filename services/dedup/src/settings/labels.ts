@@ -1,4 +1,5 @@
-import type { HaLabels, TenantLabels } from '@tandem/remote-write';
+import { POD_LABEL, RESOURCE_LABEL, SITE_LABEL } from '@tandem/prometheus/series';
+import { type HaLabels, recognisesOperator, type TenantLabels } from '@tandem/remote-write';
 import type { z } from 'zod';
 
 type LabelNames = Readonly<Record<'cluster_label' | 'replica_label', string>>;
@@ -7,7 +8,7 @@ export const DEFAULT_LABELS: LabelNames = { cluster_label: 'cluster', replica_la
 
 /** The external labels that a kind of sender sets by itself. */
 const PRESETS = {
-  'prometheus-operator': { cluster_label: 'prometheus', replica_label: 'prometheus_replica' },
+  'prometheus-operator': { cluster_label: RESOURCE_LABEL, replica_label: POD_LABEL },
 } as const satisfies Record<string, LabelNames>;
 
 /** The keys for label names, in the section or in one of its overrides. */
@@ -57,14 +58,22 @@ export function labelsOfTenants(config: LabelConfig): LabelsOf {
   return (tenant) => tenants.get(tenant) ?? general;
 }
 
-/** Returns each replica label that only some tenants use, with the cluster label of its tenant. */
+/** Either label names a pair of the Prometheus Operator that ingest recognises by itself. */
+const RECOGNISED: readonly HaLabels[] = [
+  { clusterLabel: RESOURCE_LABEL, replicaLabel: POD_LABEL },
+  { clusterLabel: SITE_LABEL, replicaLabel: POD_LABEL },
+];
+
+/** Returns each replica label that only some tenants or senders use, with the cluster label that goes with it. */
 export function replicaLabelsOfTenants(config: LabelConfig): readonly HaLabels[] {
   const general = [config.replica_label, ...config.extra_replica_labels];
-  return labelOverrides(config).flatMap((own) => {
+  const ofTenants = labelOverrides(config).flatMap((own) => {
     const { clusterLabel, replicaLabel, extraReplicaLabels = [] } = labelsWith(config, own);
     const names = [replicaLabel, ...extraReplicaLabels].filter((name) => !general.includes(name));
     return names.map((name) => ({ clusterLabel, replicaLabel: name }));
   });
+  const isRecognising = [{}, ...labelOverrides(config)].some((own) => recognisesOperator(labelsWith(config, own)));
+  return isRecognising && !general.includes(POD_LABEL) ? [...ofTenants, ...RECOGNISED] : ofTenants;
 }
 
 function labelOverrides({ overrides }: LabelConfig): LabelConfig['overrides'] {

@@ -1,4 +1,5 @@
-import type { TenantLabels } from '@tandem/remote-write';
+import { POD_LABEL, RESOURCE_LABEL, SITE_LABEL } from '@tandem/prometheus/series';
+import { hasSiteInName, recognisesOperator, type TenantLabels } from '@tandem/remote-write';
 
 import type { OtlpConfig } from '../config.ts';
 import type { KeyValue, ScopeMetrics } from './messages.ts';
@@ -11,6 +12,22 @@ export const RANK = { external: -1, promoted: 0, attribute: 1, fixed: 2, invalid
 
 const SERVICE = { name: 'service.name', namespace: 'service.namespace', instance: 'service.instance.id' };
 const IDENTIFYING: ReadonlySet<string> = new Set(Object.values(SERVICE));
+
+/** The names of the labels that say whose a point is. */
+export interface PairLabels {
+  readonly clusters: readonly string[];
+  readonly replicas: readonly string[];
+}
+
+/** @param hasPod whether the point or resource has `prometheus_replica` */
+export function pairLabelsOf(names: TenantLabels, hasPod: boolean): PairLabels {
+  const { clusterLabel, replicaLabel, extraReplicaLabels = [] } = names;
+  const isRecognised = hasPod && recognisesOperator(names);
+  return {
+    clusters: isRecognised || hasSiteInName(names) ? [SITE_LABEL, RESOURCE_LABEL] : [clusterLabel],
+    replicas: [replicaLabel, ...extraReplicaLabels, ...(isRecognised ? [POD_LABEL] : [])],
+  };
+}
 
 /** Turns the attributes of one request into labels. An invalid attribute becomes a label with a `fault`. */
 export class Labeler {
@@ -50,9 +67,14 @@ export class Labeler {
       promote_resource_attributes,
       ignore_resource_attributes,
     } = this.#config;
+    const { clusters, replicas } = pairLabelsOf(
+      this.#ha,
+      attributes.some(({ key }) => this.#nameOf(key) === POD_LABEL),
+    );
+    const ofPair = [...clusters, ...replicas];
     const promoted = attributes.filter(
       ({ key }) =>
-        this.#isOfPair(this.#nameOf(key)) ||
+        ofPair.includes(this.#nameOf(key)) ||
         (all ? !ignore_resource_attributes.includes(key) : promote_resource_attributes.includes(key)),
     );
     return [...this.#external, ...this.#lastOfEachName(promoted, '', RANK.promoted), ...this.#identityOf(attributes)];

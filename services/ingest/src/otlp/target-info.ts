@@ -1,6 +1,7 @@
+import { POD_LABEL } from '@tandem/prometheus/series';
 import { METRIC_TYPE, type NamedPair, type TenantLabels } from '@tandem/remote-write';
 
-import { RANK, resolve } from './labels.ts';
+import { type PairLabels, pairLabelsOf, RANK, resolve } from './labels.ts';
 import { Family } from './points.ts';
 import { type Label, label, type SeriesWriter } from './series-writer.ts';
 import { mapKeyOf, type Texts } from './texts.ts';
@@ -16,7 +17,9 @@ const MAX_FILLED_MS = 3_600_000;
 
 /** The times of the points of one resource and one sender. */
 interface Span {
+  /** Tells senders apart by all the labels that name their cluster. */
   readonly cluster: string;
+  readonly clusterLabels: readonly Label[];
   /** Tells senders apart by all their replica labels. */
   readonly replica: string;
   readonly replicaLabels: readonly Label[];
@@ -29,7 +32,9 @@ interface Span {
  */
 export class TargetInfo {
   readonly #out: SeriesWriter;
-  readonly #ha: TenantLabels;
+  readonly #usual: PairLabels;
+  /** The labels of a point that has `prometheus_replica`. */
+  readonly #withPod: PairLabels;
   readonly #named: NamedPair;
   /** By their labels, because a batch may have a resource several times. */
   readonly #series = new Map<string, { readonly labels: readonly Label[]; readonly timesMs: Set<number> }>();
@@ -43,16 +48,19 @@ export class TargetInfo {
   constructor(out: SeriesWriter, ha: TenantLabels, named: NamedPair) {
     this.#named = named;
     this.#out = out;
-    this.#ha = ha;
+    this.#usual = pairLabelsOf(ha, false);
+    this.#withPod = pairLabelsOf(ha, true);
   }
 
   addPoint(labels: readonly Label[], timeMs: number): void {
+    const { clusters, replicas } = labels.some(({ name }) => name === POD_LABEL) ? this.#withPod : this.#usual;
     let cluster = '';
     let replica = '';
     for (const { name, value } of labels) {
-      if (name === this.#ha.clusterLabel) cluster = value;
-      else if (name === this.#ha.replicaLabel) replica += value;
-      else if (this.#isExtra(name)) replica += `\0${name}\0${value}\0`;
+      if (name === replicas[0]) replica += value;
+      else if (replicas.includes(name)) replica += `\0${name}\0${value}\0`;
+      else if (name === clusters[0]) cluster += value;
+      else if (clusters.includes(name)) cluster += `\0${name}\0${value}\0`;
     }
     // Without a replica, or beside a cluster in the URL, `cluster` is a label like any other.
     if ((replica === '' && this.#named.replica === undefined) || this.#named.cluster !== undefined) cluster = '';
@@ -61,8 +69,9 @@ export class TargetInfo {
       const ofCluster = this.#spans.get(mapKeyOf(cluster)) ?? new Map<string, Span>();
       const key = mapKeyOf(replica);
       if (!ofCluster.has(key)) this.#out.expect(this.#samples, (this.#bytes += replica.length));
-      const replicaLabels = labels.filter(({ name }) => name === this.#ha.replicaLabel || this.#isExtra(name));
-      span = this.#span = ofCluster.get(key) ?? { cluster, replica, replicaLabels, timesMs: [] };
+      const replicaLabels = labels.filter(({ name }) => replicas.includes(name));
+      const clusterLabels = cluster === '' ? [] : labels.filter(({ name }) => clusters.includes(name));
+      span = this.#span = ofCluster.get(key) ?? { cluster, clusterLabels, replica, replicaLabels, timesMs: [] };
       this.#spans.set(mapKeyOf(cluster), ofCluster.set(key, span));
     }
     if (span.timesMs.at(-1) !== timeMs) span.timesMs.push(timeMs);
@@ -88,14 +97,10 @@ export class TargetInfo {
     }
   }
 
-  #isExtra(name: string): boolean {
-    return this.#ha.extraReplicaLabels?.includes(name) === true;
-  }
-
-  #add(own: readonly Label[], { cluster, replicaLabels, timesMs: pointsMs }: Span): void {
+  #add(own: readonly Label[], { clusterLabels, replicaLabels, timesMs: pointsMs }: Span): void {
     // A resource that names its cluster keeps it, as in Prometheus, whatever `cluster` means on its points.
     const pair = [
-      label(this.#ha.clusterLabel, cluster, RANK.promoted),
+      ...clusterLabels.map(({ name, value }) => label(name, value, RANK.promoted)),
       ...replicaLabels.map(({ name, value }) => label(name, value, RANK.fixed)),
     ];
     const labels = resolve([...own, ...pair.filter(({ value }) => value !== '')]);

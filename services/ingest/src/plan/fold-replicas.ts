@@ -1,19 +1,20 @@
 // The log and dedup know one replica label. A tenant's further ones are therefore folded into it on the way in.
 import { compareText } from '@tandem/go/strings';
 import type { Relabeling } from '@tandem/prometheus/relabel';
-import type { Label } from '@tandem/prometheus/series';
+import { type Label, POD_LABEL } from '@tandem/prometheus/series';
 import type { TenantLabels } from '@tandem/remote-write';
+
+import { isRecognised } from './operator-pairs.ts';
 
 /**
  * Turns `__replica__="a", site="x"` into `__replica__="a,site=x"`. The further labels keep their names in the value,
  * so two senders that have the same value in different labels stay two replicas. Labels are sorted by name.
  */
-export function foldReplicas(
-  labels: readonly Label[],
-  { replicaLabel, extraReplicaLabels = [] }: TenantLabels,
-): readonly Label[] {
+export function foldReplicas(labels: readonly Label[], names: TenantLabels): readonly Label[] {
+  const { extraReplicaLabels = [] } = names;
   const extra = labels.filter(({ name }) => extraReplicaLabels.includes(name));
   if (extra.length === 0) return labels;
+  const replicaLabel = isRecognised(labels, names) ? POD_LABEL : names.replicaLabel;
   const own = labels.filter(({ name }) => name === replicaLabel);
   const parts = [...own.map(({ value }) => value), ...extra.map(({ name, value }) => `${name}=${value}`)];
   const others = labels.filter((label) => !own.includes(label) && !extra.includes(label));

@@ -1,7 +1,16 @@
 // The Prometheus Operator gives all shards of a resource the same cluster label, although they scrape different
 // targets. One election among them would keep a single shard, and without the replica label the results of their rules
 // would collide in the store. Each further shard therefore gets a value of its own.
-import { type Failure, type HaLabels, type Protocol, type Relabeled, Relabeler } from '@tandem/remote-write';
+import { POD_LABEL, RESOURCE_LABEL } from '@tandem/prometheus/series';
+import {
+  type Failure,
+  type HaLabels,
+  type Protocol,
+  recognisesOperator,
+  type Relabeled,
+  Relabeler,
+  type TenantLabels,
+} from '@tandem/remote-write';
 
 /** The pods of the first shard have no shard in their names. The pod may be one part of a folded replica name. */
 const SHARD_POD = /(?:^|=)(?:prometheus|prom-agent)-([^,]+)(-shard-\d+)-\d+(?:,|$)/u;
@@ -17,19 +26,33 @@ export function clusterOfShard({ cluster = '', replica = '' }: SenderLabels): st
   return resource !== undefined && cluster.endsWith(`/${resource}`) ? cluster + shard : undefined;
 }
 
+/**
+ * Tells the election of a further shard apart if people have set `prometheus` themselves, or turned it off. Their value
+ * stays in the series. One that ends in the shard's number, as `prod-$(SHARD)` does, is distinct already.
+ */
+export function resourceOfShard(resource: string, pod: string): string {
+  const [, , shard] = SHARD_POD.exec(pod) ?? [];
+  if (shard === undefined || clusterOfShard({ cluster: resource, replica: pod }) !== undefined) return resource;
+  if (/\d+$/u.exec(resource)?.[0] === shard.slice('-shard-'.length)) return resource;
+  return resource === '' ? shard.slice(1) : resource + shard;
+}
+
 /** A relabeler remembers a bounded number of series, and there is one for each configured set of label names. */
 const RELABELERS = new WeakMap<HaLabels, Relabeler>();
 
 /** Changes the cluster label of all series that come from a further shard. Their labels must be valid. */
-export function separateShards(protocol: Protocol, data: Uint8Array, names: HaLabels): Relabeled | Failure {
+export function separateShards(protocol: Protocol, data: Uint8Array, names: TenantLabels): Relabeled | Failure {
   const relabeler = RELABELERS.get(names) ?? shardRelabeler(names);
   RELABELERS.set(names, relabeler);
   return relabeler.relabel(protocol, data);
 }
 
-function shardRelabeler({ clusterLabel, replicaLabel }: HaLabels): Relabeler {
+function shardRelabeler(names: TenantLabels): Relabeler {
   return new Relabeler((labels) => {
     const valueOf = (wanted: string): string | undefined => labels.find(({ name }) => name === wanted)?.value;
+    const isRecognised = recognisesOperator(names) && valueOf(POD_LABEL) !== undefined;
+    const clusterLabel = isRecognised ? RESOURCE_LABEL : names.clusterLabel;
+    const replicaLabel = isRecognised ? POD_LABEL : names.replicaLabel;
     const value = clusterOfShard({ cluster: valueOf(clusterLabel), replica: valueOf(replicaLabel) });
     if (value === undefined) return labels;
     return labels.map((label) => (label.name === clusterLabel ? { name: clusterLabel, value } : label));

@@ -4,18 +4,19 @@ import {
   decompress,
   type DroppedSeries,
   inflateSnappy,
+  recognisesOperator,
   rewrite,
-  type Summary,
   toCanonical,
 } from '@tandem/remote-write';
 
 import { limitsOf, tooManyEntries } from '../limits.ts';
 import { type Refusal, refuse, toRefusal } from '../refusal.ts';
 import { withFold } from './fold-replicas.ts';
+import { withOneReplicaLabel } from './operator-replicas.ts';
 import { clusterOfShard, separateShards } from './operator-shards.ts';
 import { type PartialRefusal, type Plan, planRecords, type PlanSettings } from './records.ts';
 import { relabelRequest } from './relabel.ts';
-import { type IncomingRequest, scanRequest } from './request.ts';
+import { type IncomingRequest, type RequestSummary, scanRequest } from './request.ts';
 
 /** Validates a request and turns it into log records, reusing the received body if possible. It performs no I/O. */
 export function planRequest(request: IncomingRequest, settings: PlanSettings): Plan | Refusal {
@@ -85,11 +86,27 @@ function withInvalid(plan: Plan, dropped: readonly DroppedSeries[]): Plan {
   );
 }
 
-/** Plans a request of valid series. Only the plan lists all senders, so one with shards among them is made again. */
+/** Plans a request of valid series. */
 function planValid(
   request: IncomingRequest,
   data: Uint8Array,
-  summary: Summary,
+  summary: RequestSummary,
+  settings: PlanSettings,
+): Plan | Refusal {
+  const mayHaveBoth = summary.hasWatchedLabel === true && summary.isRecognised !== true;
+  const relabeled = mayHaveBoth && recognisesOperator(request.labels) ? withOneReplicaLabel(request, data) : undefined;
+  if (relabeled?.ok === false) return toRefusal(relabeled);
+  if (relabeled?.body === undefined) return planWithShards(request, data, summary, settings);
+  const changed = { ...request, body: compress(relabeled.body) };
+  const scanned = scanRequest(changed, relabeled.body);
+  return scanned.ok ? planWithShards(changed, relabeled.body, scanned.summary, settings) : toRefusal(scanned);
+}
+
+/** Only the plan lists all senders, so one with shards among them is made again. */
+function planWithShards(
+  request: IncomingRequest,
+  data: Uint8Array,
+  summary: RequestSummary,
   settings: PlanSettings,
 ): Plan | Refusal {
   const plan = dropFutureSamples(request, data, summary, settings);
@@ -123,7 +140,7 @@ export function withDropped(plan: Plan, refusal: Refusal, dropped: PartialRefusa
 function dropFutureSamples(
   request: IncomingRequest,
   data: Uint8Array,
-  summary: Summary,
+  summary: RequestSummary,
   settings: PlanSettings,
 ): Plan | Refusal {
   const latestMs = request.receivedAtMs + settings.maxFutureMs;

@@ -17,6 +17,7 @@ import {
   formatRuns,
   type Group,
   type GroupKey,
+  recognisesOperator,
   type RunHeaders,
   scan,
   type Sharding,
@@ -32,7 +33,8 @@ import type { RequestPart } from '../guests.ts';
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
 import type { IngestSettings } from '../settings.ts';
 import { agentNotes } from './agent-records.ts';
-import type { IncomingRequest } from './request.ts';
+import { OPERATOR_LABELS, type RecognisedGroup, splitWithRecognised } from './operator-pairs.ts';
+import type { IncomingRequest, RequestSummary } from './request.ts';
 import { isUnpaired, UnpairedSeries } from './unpaired-series.ts';
 
 /** Settings completed with the log's partition counts. */
@@ -88,7 +90,7 @@ const MAX_CLUSTER_LENGTH = 2048;
 export function planRecords(
   request: IncomingRequest,
   data: Uint8Array,
-  summary: Summary,
+  summary: RequestSummary,
   settings: PlanSettings,
 ): Plan | Refusal {
   const key = groupKey(summary);
@@ -97,12 +99,21 @@ export function planRecords(
   const isWhole =
     key !== undefined && (key.kind !== 'pair' || spreadOf(settings.spread, request.tenant, key.cluster).shards <= 1);
   if (isWhole && request.body.length <= settings.maxRecordBytes) {
-    const part = withRuns(request, { key, body: data, summary });
+    const sent = withLabelsOf(summary, request);
+    const part = withRuns(sent, { key, body: data, summary });
     const isGuest = guestsAmong(request, [part]).has(part);
-    const whole = buildRecord(request, data, buildHeaders(request, part, { isGuest }, settings), key, settings);
+    const whole = buildRecord(sent, data, buildHeaders(sent, part, { isGuest }, settings), key, settings);
     return { ok: true, records: [whole], parts: [], names: namesOf([part]), summary, untouched: true };
   }
   return planSplit(request, data, summary, settings);
+}
+
+/** Gives a request the label names of some of its series. With `defaults`, their records name the replica label. */
+function withLabelsOf(
+  { isRecognised }: Pick<RecognisedGroup, 'isRecognised'>,
+  request: IncomingRequest,
+): IncomingRequest {
+  return isRecognised === true ? { ...request, labels: { ...OPERATOR_LABELS, defaults: request.labels } } : request;
 }
 
 /** What the whole request shows about the sender of one group. */
@@ -160,17 +171,22 @@ function planSplit(
   const { spread, partitions, unpairedPartitions = partitions, isByCluster = false } = settings;
   const shardingOf = (cluster: string): Sharding => spreadOf(spread, tenant, cluster);
   const layout = { partitions: unpairedPartitions, isByCluster };
-  const result = split(protocol, data, { ...labels, ...layout, named, shardingOf });
+  const options = { ...labels, ...layout, named, shardingOf };
+  const mayBeRecognised = summary.hasWatchedLabel === true && recognisesOperator(labels);
+  const result = mayBeRecognised
+    ? splitWithRecognised(protocol, data, options)
+    : { ...split(protocol, data, options), rest: data };
   if (!result.ok) return toRefusal(result);
   const records: OutgoingRecord[] = [];
   const parts: Part[] = [];
   if (result.groups.some(({ key }) => isTooLong(key))) return refuseTooLong();
   const divided = { summary, groups: withAllDownTargets(result.groups), layout };
-  const unpaired = new UnpairedSeries(request, data, divided, settings.roleOf);
+  const unpaired = new UnpairedSeries(request, result.rest, divided, settings.roleOf);
   const agents = request.agents?.find(tenant, unpaired.names) ?? new Map<string, never>();
-  const groups = unpaired
-    .groupsWith(agents)
-    .map(({ group, agent }) => Object.assign(withRuns(request, group), { agent }));
+  const groups = unpaired.groupsWith(agents).map(({ group, agent }) => {
+    const sent = withLabelsOf(group, request);
+    return Object.assign(withRuns(sent, group), { agent, sent });
+  });
   const guests = guestsAmong(request, groups);
   const ended = guestsWithTrueEnds(
     groups.filter((group) => guests.has(group)),
@@ -178,7 +194,7 @@ function planSplit(
   );
   for (const group of groups) {
     const origin = { isGuest: guests.has(group), hasTrueEnds: ended.has(group), agent: group.agent };
-    const refusal = addGroup({ records, parts }, request, group, origin, settings);
+    const refusal = addGroup({ records, parts }, group.sent, group, origin, settings);
     if (refusal !== undefined) return refusal;
   }
   const { notes, unannounced: unannouncedAgents } = agentNotes(request, agents, records, settings);
@@ -196,7 +212,7 @@ function namesOf(groups: readonly Group[]): readonly SentName[] {
  * Lists all of a replica's down targets in each of its shards, because a target's `up` series is in one shard while
  * its other series may be in all of them.
  */
-function withAllDownTargets(groups: readonly Group[]): readonly Group[] {
+function withAllDownTargets(groups: readonly RecognisedGroup[]): readonly RecognisedGroup[] {
   const reporting = groups.filter(({ key, summary }) => isShard(key) && summary.downTargets.length > 0);
   if (reporting.length === 0) return groups;
   const byReplica = new Map<string, readonly string[]>();

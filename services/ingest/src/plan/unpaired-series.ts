@@ -2,6 +2,7 @@ import type { RoleOf } from '@tandem/prometheus/series';
 import { type Group, type GroupKey, split, type Summary, targetRuns, unpairedSeries } from '@tandem/remote-write';
 
 import type { Agent, AgentsByName, UnpairedName } from '../agents.ts';
+import type { RecognisedGroup } from './operator-pairs.ts';
 import type { IncomingRequest } from './request.ts';
 
 /** Without `isByCluster`, each name of a request can cost a record in every partition. */
@@ -14,14 +15,14 @@ export function isUnpaired({ kind }: GroupKey): boolean {
 /** A request that ingest has divided into groups. */
 export interface DividedRequest {
   readonly summary: Summary;
-  readonly groups: readonly Group[];
+  readonly groups: readonly RecognisedGroup[];
   /** The partitions that get unpaired series, and whether their cluster selects one. */
   readonly layout: { readonly partitions: number; readonly isByCluster: boolean };
 }
 
 /** A group, and the agent for which all its series count. */
 export interface AgentGroup {
-  readonly group: Group;
+  readonly group: RecognisedGroup;
   readonly agent: Agent | undefined;
 }
 
@@ -53,7 +54,7 @@ export class UnpairedSeries {
     if (others.every((agent) => agent === first)) return each(() => first);
     const scattered = this.names.length > MAX_SCATTERED ? undefined : this.#scatter(agents);
     if (scattered === undefined) return each(() => undefined);
-    return [...each(() => undefined).filter(({ group }) => !isUnpaired(group.key)), ...scattered];
+    return [...each(() => undefined).filter(({ group }) => !isUnpaired(group.key) || group.isRecognised), ...scattered];
   }
 
   /** Makes a group for each name and partition, unless the request is too large to be divided again. */

@@ -1,8 +1,16 @@
-import type { Identity, SampledTarget, Summary, TargetSampler } from '@tandem/remote-write';
+import { partsOfSeries, POD_LABEL } from '@tandem/prometheus/series';
+import {
+  hasSiteInName,
+  type Identity,
+  nameWithSite,
+  type SampledTarget,
+  type TargetSampler,
+} from '@tandem/remote-write';
 import type { HttpRequest } from '@tandem/runtime/server';
 
 import type { IngestMetrics } from '../metrics.ts';
-import type { IncomingRequest } from '../plan/request.ts';
+import { isRecognised, OPERATOR_LABELS, recognisedName } from '../plan/operator-pairs.ts';
+import type { IncomingRequest, RequestSummary } from '../plan/request.ts';
 import { decodeSeries, type Series, valueOf } from './decode-series.ts';
 import type { SampledSender } from './sampled-sender.ts';
 import { HIGHEST_HASH, SeriesSample } from './series-sample.ts';
@@ -37,7 +45,7 @@ function clientIn(forwardedFor: string | readonly string[] | undefined): string 
   return hop?.['bracketed'] ?? hop?.['v4'] ?? hop?.['v6'];
 }
 
-type Names = Omit<Identity, 'kind'>;
+type Names = Omit<Identity, 'kind'> & Pick<RequestSummary, 'isRecognised'>;
 
 interface SamplingState {
   readonly about: Omit<SampledSender, 'reach' | 'ordinaryLabels' | 'series'>;
@@ -80,12 +88,12 @@ export class SenderSamples {
   }
 
   /** Takes a request that the log has acknowledged. */
-  observe(origin: Origin, request: IncomingRequest, summary: Summary): void {
+  observe(origin: Origin, request: IncomingRequest, summary: RequestSummary): void {
     const { sampledTargets, identity, upSamples, series } = summary;
     const nowMs = request.receivedAtMs;
     if (sampledTargets !== undefined) this.#addTargets(origin, sampledTargets, nowMs);
     if (series === 0 || identity.kind === 'mixed') return;
-    const sender = this.#senderOf(origin, identity, nowMs);
+    const sender = this.#senderOf(origin, { ...identity, isRecognised: summary.isRecognised === true }, nowMs);
     if (sender === undefined) return;
     const isDue = nowMs - sender.sinceMs < STARTS_EVERY_MS || Math.abs(nowMs - sender.decodedAtMs) >= STARTS_EVERY_MS;
     const isWanted = sender.hasTargets ? sampledTargets !== undefined && isDue : upSamples === 0;
@@ -118,11 +126,9 @@ export class SenderSamples {
   }
 
   #addTargets(origin: Origin, targets: readonly SampledTarget[], nowMs: number): void {
-    const { clusterLabel, replicaLabel } = origin.labels;
     const bySender = new Map<SamplingState, SampledTarget[]>();
     for (const target of targets) {
-      const names = { cluster: valueOf(target, clusterLabel), replica: valueOf(target, replicaLabel) };
-      const sender = this.#senderOf(origin, names, nowMs);
+      const sender = this.#senderOf(origin, namesOf(target, origin.labels), nowMs);
       if (sender !== undefined) bySender.set(sender, [...(bySender.get(sender) ?? []), target]);
     }
     for (const [sender, own] of bySender) {
@@ -137,7 +143,8 @@ export class SenderSamples {
     const known = this.#senders.get(id);
     if (known !== undefined || this.#senders.size >= MAX_SENDERS) return known;
     const { tenant, named, isRelay, labels } = origin;
-    const { clusterLabel, replicaLabel, extraReplicaLabels, defaults } = labels;
+    const { extraReplicaLabels, defaults } = labels;
+    const { clusterLabel, replicaLabel } = names.isRecognised === true ? OPERATOR_LABELS : labels;
     const cluster = named.cluster ?? names.cluster ?? null;
     const replica = named.replica ?? names.replica ?? null;
     if (Math.max(cluster?.length ?? 0, replica?.length ?? 0) > MAX_NAME_LENGTH) return undefined;
@@ -156,6 +163,18 @@ export class SenderSamples {
     this.#savedSeries -= series;
     return true;
   }
+}
+
+/** Returns the names by which dedup knows the sender of a series. */
+function namesOf(series: Series, labels: Origin['labels']): Names {
+  if (isRecognised(series.labels, labels)) {
+    const replica = valueOf(series, POD_LABEL);
+    const cluster = recognisedName(partsOfSeries(series.labels), replica ?? '');
+    if (cluster !== '') return { cluster, replica, isRecognised: true };
+  }
+  const own = valueOf(series, labels.clusterLabel);
+  const cluster = own !== undefined && hasSiteInName(labels) ? nameWithSite(partsOfSeries(series.labels)) : own;
+  return { cluster, replica: valueOf(series, labels.replicaLabel) };
 }
 
 /** The label names are part of it, because a reload can change them. */

@@ -70,6 +70,12 @@ describe.each(['v1', 'v2'] as const)('several replica labels in %s', (protocol) 
     expect(stored(sent, {}, LABELS)).toEqual(['c a __name__:m __replica__:a cluster:c site:x']);
   });
 
+  it('are folded into prometheus_replica in a pair that has the Operator’s labels', () => {
+    expect(stored([{ prometheus: 'm/k8s', prometheus_replica: 'k8s-0', site: 'x' }])).toEqual([
+      'm/k8s k8s-0,site=x __name__:m prometheus:m/k8s prometheus_replica:k8s-0,site=x',
+    ]);
+  });
+
   it.each(['__replica__', 'rule_replica'])('do not hide a shard of the Operator in %s', (name) => {
     const [line] = stored([{ cluster: 'monitoring/k8s', [name]: 'prometheus-k8s-shard-1-0', site: 'x' }]);
     expect(line).toMatch(/^monitoring\/k8s-shard-1 /u);

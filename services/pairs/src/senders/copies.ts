@@ -8,8 +8,6 @@ export interface Copy extends SampledSeries {
   readonly sender: Omit<SampledSender, 'series'>;
   /** The labels that may be external labels of its sender. */
   readonly senderLabels: ReadonlySet<string>;
-  /** The label `cluster`, if all of several scrape targets from its address have the same. */
-  readonly site: string | undefined;
   /** The hashes of the sample from its address, if that has several targets and no other sample with it differs. */
   readonly sampledWith: string | undefined;
 }
@@ -37,7 +35,7 @@ const REPORT = z.object({
 
 /** These tell series apart even if each has a request to itself. */
 const NEVER_EXTERNAL = ['__name__', 'job', 'instance', 'le', 'quantile', 'module', 'target', 'metrics_path'];
-/** Fewer scrape targets may share a label by chance. */
+/** Fewer scrape targets may differ by chance. */
 const ENOUGH_TARGETS = 3;
 
 export function copiesOf(instances: readonly Instance[]): readonly Copy[] {
@@ -67,13 +65,10 @@ function parseCopies(json: string): readonly Copy[] {
     (!NEVER_EXTERNAL.includes(name) &&
       !sender.ordinaryLabels.includes(name) &&
       series.every(({ labels }) => name in labels));
-  const sites = new Set(series.map(({ labels }) => labels['cluster']));
-  const [site] = sites.size === 1 && series.length >= ENOUGH_TARGETS && isExternal('cluster') ? sites : [];
   const sampledWith = series.length >= ENOUGH_TARGETS ? series.map(({ hash }) => hash).join() : undefined;
   return series.map((one) => ({
     ...one,
     sender,
-    site,
     sampledWith,
     senderLabels: new Set(Object.keys(one.labels).filter(isExternal)),
   }));

@@ -30,14 +30,11 @@ export function identicalFinding(copy: Copy): Finding {
 
 export function namesakesFinding(copies: readonly [Copy, Copy]): Finding {
   const name = shorten(copies[0].sender.cluster ?? '');
-  const sites = copies.map(({ site = '' }) => shorten(site)).join(', ');
-  const differ =
-    copies[0].site === copies[1].site ? 'scrape different targets' : `differ only in the label cluster (${sites})`;
   return failing(
-    `Two pairs have the name ${name}, and ${differ}. They share one election, and nobody is paged if one of them goes silent.`,
+    `Two pairs have the name ${name}, and scrape different targets. They share one election, and nobody is paged if one of them goes silent.`,
     {
-      remedy: 'Give each pair a name of its own. Put this into the spec of each Prometheus resource:',
-      paste: ["prometheusExternalLabelName: ''", 'externalLabels:', '  prometheus: prod-eu-$(SHARD)'].join('\n'),
+      remedy: 'Give each Kubernetes cluster a name of its own. Put this into the spec of each Prometheus resource:',
+      paste: ['externalLabels:', '  cluster: prod-eu'].join('\n'),
     },
   );
 }
@@ -86,9 +83,6 @@ function adviceOn({ copies, labels }: Twins, hasPairs: boolean): Advice {
   }
   const others = labels.filter((name) => name !== label);
   if (one.sender.cluster !== null) return settingsAdvice(one, { replica_label: label }, others);
-  if (label === 'prometheus_replica' && 'prometheus' in one.labels) {
-    return settingsAdvice(one, { labels: 'prometheus-operator' }, others);
-  }
   const named = clusterLabelOf(one, labels);
   if (named !== undefined) return settingsAdvice(one, { cluster_label: named, replica_label: label }, others);
   const { remedy, paste = '' } = settingsAdvice(one, { replica_label: label }, others);

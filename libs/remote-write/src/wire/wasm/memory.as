@@ -10,6 +10,8 @@ export const DATA: u32 = 0x400000;
 /** Names of the HA labels, at most 16 KiB each. */
 export const CLUSTER_NAME: u32 = 0x10000;
 export const REPLICA_NAME: u32 = 0x14000;
+/** The name of a label whose presence the walk reports, at most 16 KiB. */
+export const WATCHED_NAME: u32 = 0x18000;
 
 /** A copy of the previous 2.0 series' references, used to skip identical labels. */
 export const PREVIOUS_LABELS: u32 = 0x20000;

@@ -76,14 +76,21 @@ function align(address: u64): u64 {
 }
 
 /** Starts a walk over a request or its rewritten form. The memory must already be large enough. */
-export function begin(protocol: i32, length: i32, flags: i32, clusterLength: i32, replicaLength: i32): void {
+export function begin(
+  protocol: i32,
+  length: i32,
+  flags: i32,
+  clusterLength: i32,
+  replicaLength: i32,
+  watchedLength: i32,
+): void {
   isV2 = protocol == 2;
   stop = DATA + length;
   position = NOTHING;
   isRecoding = false;
   filtersMetrics = (flags & FILTERS_METRICS) != 0;
   metricFilter.reset();
-  text.setNames(clusterLength, replicaLength);
+  text.setNames(clusterLength, replicaLength, watchedLength);
   for (let i: u32 = 0; i < SLACK; i += 16) v128.store(stop + i, i64x2.splat(0));
   if (copyAt != 0) memory.copy(copyAt, DATA, length);
   const copied = copyAt == 0 ? 0 : copyAt - DATA;

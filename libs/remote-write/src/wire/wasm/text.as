@@ -1,5 +1,5 @@
 // Validates, classifies and hashes label text.
-import { CLUSTER, CLUSTER_NAME, DATA, fail, METRIC_NAME, NONE, REPLICA, REPLICA_NAME, sameBytes } from './memory';
+import { CLUSTER, CLUSTER_NAME, DATA, fail, METRIC_NAME, NONE, REPLICA, REPLICA_NAME, REQUEST, sameBytes, WATCHED_NAME } from './memory';
 import { UTF8 } from './problem';
 
 /** `__name__`, as a little-endian word. */
@@ -7,19 +7,26 @@ const METRIC_NAME_TEXT: u64 = 0x5f5f_656d_616e_5f5f;
 
 export let clusterLength: u32 = 0;
 export let replicaLength: u32 = 0;
+let watchedLength: u32 = 0;
+/** The offset of `hasWatchedLabel` among the request-level results. */
+const HAS_WATCHED: usize = 100;
 
-/** Sets the lengths of the HA label names. A length of 0 disables that label. */
-export function setNames(cluster: i32, replica: i32): void {
+/** Sets the lengths of the label names. A length of 0 disables that label. */
+export function setNames(cluster: i32, replica: i32, watched: i32): void {
   clusterLength = cluster;
   replicaLength = replica;
+  watchedLength = watched;
+  store<i32>(REQUEST, 0, HAS_WATCHED);
 }
 
+/** Every label name of a request passes here at least once, so this also notices the watched one. */
 @inline
 export function roleOf(from: u32, to: u32): i32 {
   const length = to - from;
   if (length == 0) return NONE;
   if (length == replicaLength && sameBytes(from, REPLICA_NAME, length)) return REPLICA;
   if (length == clusterLength && sameBytes(from, CLUSTER_NAME, length)) return CLUSTER;
+  if (length == watchedLength && sameBytes(from, WATCHED_NAME, length)) store<i32>(REQUEST, 1, HAS_WATCHED);
   return length == 8 && load<u64>(from) == METRIC_NAME_TEXT ? METRIC_NAME : NONE;
 }
 

@@ -30,6 +30,7 @@ const two = (one: Server['labels'], other: Server['labels'], both: Partial<Serve
   [one, other].map((labels) => ({ labels, ...both }));
 const pair = (cluster: string, both: Partial<Server> = {}, replicas = ['a', 'b']): Server[] =>
   replicas.map((replica) => ({ labels: { cluster, __replica__: replica }, ...both }));
+const named = (replica: string) => ({ cluster: 'prod', replica });
 const operator = (pod: string, resource = 'k8s') => ({
   prometheus: `monitoring/${resource}`,
   prometheus_replica: `prometheus-${resource}-${pod}`,
@@ -41,8 +42,7 @@ const SELF = 'localhost:9090';
 
 // prettier-ignore
 const MISTAKES: readonly (readonly [name: string, servers: readonly Server[], said: RegExp])[] = [
-  ['the Operator’s labels', two(operator('0'), operator('1')), /^failing: .*prometheus_replica \(prometheus-k8s-0, prometheus-k8s-1\).*\ndedup:\n {2}labels: prometheus-operator$/su],
-  ['the Operator’s labels over 2.0', two(operator('0'), operator('1'), { protocol: 'v2' }), /labels: prometheus-operator$/u],
+  ['another replica label over 2.0', two(named('0'), named('1'), { protocol: 'v2' }), /replica_label: replica$/u],
   ['Thanos’ label', two({ cluster: 'c', replica: '0' }, { cluster: 'c', replica: '1' }), /label replica \(0, 1\).*\ndedup:\n {2}replica_label: replica$/su],
   ['Thanos’ label without up', two({ replica: '0' }, { replica: '1' }, { metrics: { load: 1 } }), /same external label cluster.*replica_label: replica$/su],
   ['any other label', two({ k8s_cluster: 'c', box: 'x' }, { k8s_cluster: 'c', box: 'y' }), /label box \(x, y\).*cluster_label: k8s_cluster\n {2}replica_label: box$/su],
@@ -55,7 +55,7 @@ const MISTAKES: readonly (readonly [name: string, servers: readonly Server[], sa
   ['a replica that drops its label', two(A, { cluster: 'c' }), /label __replica__ \(a, missing\).*write_relabel_configs/su],
   ['a cluster value for each replica', two({ ...A, cluster: 'c0' }, { ...B, cluster: 'c1' }), /label cluster \(c0, c1\).*needs the same cluster/su],
   ['swapped labels', two({ cluster: 'a', __replica__: 'c' }, { cluster: 'b', __replica__: 'c' }), /may be swapped/u],
-  ['a further label that differs', two({ ...A, ...operator('0') }, { ...B, ...operator('1') }), /labeldrop\n {4}regex: prometheus_replica$/u],
+  ['a further label that differs', two({ ...A, ...named('0') }, { ...B, ...named('1') }), /labeldrop\n {4}regex: replica$/u],
   ['a shared replica name', two(A, A), /^shared a$/u],
   ['a shared name in the URL', two({}, {}, { query: 'cluster=c&replica=a' }), /^shared a$/u],
   ['a shared name beside a standby', [...two(A, A), { labels: B }], /^shared a$/u],
@@ -81,6 +81,7 @@ const SOUND: readonly (readonly [name: string, servers: readonly Server[]])[] = 
   ['single servers with a few targets in common', ['eu', 'us'].map((site) => ({ labels: { site }, targets: [...nodes('dns', 2), ...nodes(site, 6)] }))],
   ['single servers whose targets have the same names', [1, 2].map((site) => ({ labels: { site: `s${site}` }, metrics: started(site) }))],
   ['shards', ['0', 'shard-1-0'].map((pod) => ({ labels: operator(pod), targets: [SELF, ...nodes(pod, 5)] }))],
+  ['the Operator’s labels', two(operator('0'), operator('1'))],
   ['two resources of the Operator', two(operator('0'), operator('0', 'apps'))],
   ['a target that is scraped in two ways', [{ labels: {}, offset: 1, targets: ['x', 'y'].map((port) => ({ instance: 'n', port })) }]],
   ['probes with two modules', [{ labels: {}, targets: ['icmp', 'http'].map((module) => ({ instance: 'n', module })) }]],
@@ -104,8 +105,7 @@ test('a tenant with labels of its own gets an override to paste', async () => {
   ]);
 });
 
-describe('with the Operator’s labels', () => {
-  const config = 'dedup: { labels: prometheus-operator }';
+describe.each(['dedup: {}', 'dedup: { labels: prometheus-operator }'])('the Operator’s labels with %s', (config) => {
   const stack = (cluster: string, resource = 'k8s'): Server[] =>
     ['0', '1'].map((pod) => ({
       labels: { ...operator(pod, resource), cluster },
@@ -113,9 +113,16 @@ describe('with the Operator’s labels', () => {
       address: cluster,
     }));
 
-  test('two Kubernetes clusters under one name are found', async () => {
-    const said = await firstSaid(new Site([...stack('eu'), ...stack('us')], undefined, config), 57);
-    expect(said).toMatch(/^failing: .*monitoring\/k8s.*cluster \(eu, us\).*prometheusExternalLabelName/su);
+  const unlabelled = (net: string): Server[] =>
+    stack(net).map((server, pod) => ({ ...server, labels: operator(String(pod)) }));
+
+  test('two Kubernetes clusters that differ in the label cluster are no mistake', async () => {
+    expect(await firstSaid(new Site([...stack('eu'), ...stack('us')], undefined, config), 57)).toBe('');
+  });
+
+  test('two Kubernetes clusters without that label are found', async () => {
+    const said = await firstSaid(new Site([...unlabelled('eu'), ...unlabelled('us')], undefined, config), 57);
+    expect(said).toMatch(/^failing: .*monitoring\/k8s, and scrape different targets.*externalLabels:\n {2}cluster:/su);
   });
 
   test.each([
@@ -125,17 +132,13 @@ describe('with the Operator’s labels', () => {
     ['an ingress with IPv6', (net: number) => `2001:db8::${net}`],
   ])('they are found behind %s', async (_name, addressOf) => {
     const servers = ['eu', 'us'].flatMap((cluster, net) =>
-      stack(cluster).map((one) => ({ ...one, address: 'ingress', headers: { 'x-forwarded-for': addressOf(net) } })),
+      unlabelled(cluster).map((one) => ({
+        ...one,
+        address: 'ingress',
+        headers: { 'x-forwarded-for': addressOf(net) },
+      })),
     );
-    expect(await firstSaid(new Site(servers, undefined, config), 57)).toMatch(/^failing: .*cluster \(eu, us\)/su);
-  });
-
-  const unlabelled = (net: string): Server[] =>
-    stack(net).map((server, pod) => ({ ...server, labels: operator(String(pod)) }));
-
-  test('they are found without a label cluster', async () => {
-    const said = await firstSaid(new Site([...unlabelled('eu'), ...unlabelled('us')], undefined, config), 57);
-    expect(said).toMatch(/^failing: .*monitoring\/k8s, and scrape different targets.*prometheusExternalLabelName/su);
+    expect(await firstSaid(new Site(servers, undefined, config), 57)).toMatch(/^failing: .*scrape different targets/su);
   });
 
   const databases = nodes('db', 20).map((instance, at) => ({ instance, cluster: `db-${at % 2}` }));
@@ -194,7 +197,7 @@ test('a label’s name stays text in the lines to paste', async () => {
 });
 
 test('the finding ends after the senders have stopped', async () => {
-  const site = new Site(two(operator('0'), operator('1'), { until: 40 }));
+  const site = new Site(two(named('0'), named('1'), { until: 40 }));
   expect(await firstSaid(site, 57)).not.toBe('');
   for (let second = 0; second < 180; second++) await site.advance();
   expect(await firstSaid(site, 6)).toBe('');
@@ -202,7 +205,7 @@ test('the finding ends after the senders have stopped', async () => {
 
 test('a doubled pair is found among many targets and clusters, in reports of a bounded size', async () => {
   const fleet = Array.from({ length: 80 }, (_, at) => pair(`c${at}`, { targets: nodes(`c${at}`, 5) })).flat();
-  const site = new Site([...two(operator('0'), operator('1'), { targets: nodes('node', 1500) }), ...fleet]);
-  expect(await firstSaid(site, 57)).toContain('prometheus_replica');
+  const site = new Site([...two(named('0'), named('1'), { targets: nodes('node', 1500) }), ...fleet]);
+  expect(await firstSaid(site, 57)).toContain('replica (0, 1)');
   for (const { report } of await site.advance()) expect(JSON.stringify(report).length).toBeLessThan(70_000);
 });
