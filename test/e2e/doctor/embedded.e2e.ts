@@ -156,21 +156,21 @@ test('names a doubled pair and a target that refuses every sample, in doctor, to
   target.answer = ({ body }) => (body.length > 1 ? { status: 400, body: 'no such metric' } : { status: 204 });
   const tandem = await start('up');
   for (const agoMs of [20_000, 15_000, 5000, 0]) {
-    const own = { __name__: 'up', prometheus: 'm/k8s', prometheus_replica: `k8s-${agoMs % 15_000 === 0 ? 1 : 0}` };
+    const own = { __name__: 'up', cluster: 'prod', replica: `prom-${agoMs % 15_000 === 0 ? 1 : 0}` };
     const labels = Object.entries(own).map(([name, value]) => ({ name, value }));
     await post(
       tandem.url,
       compress(encode('v1', [{ labels, samples: [{ timestampMs: Date.now() - agoMs, value: 1 }] }])),
     );
   }
-  await tandem.process.waitForLine(/level=error.*problem found.*prometheus_replica.*labels: prometheus-operator/u);
+  await tandem.process.waitForLine(/level=error.*problem found.*prom-0.*replica_label: replica/u);
   await tandem.process.waitForLine(/level=error.*problem found.*store takes nothing.*no such metric/u);
   const run = (command: string) => runTandem([command, '--config.file=up.yaml'], { cwd: folder.path });
   const [doctor, top] = await Promise.all([run('doctor'), run('top')]);
   expect(doctor.exit.code).toBe(1);
   expect(doctor.output).toContain('Not checked yet: that a pair is deduplicated, and that samples reach store.');
   for (const { output } of [doctor, top]) {
-    expect(output).toMatch(/^( +)dedup:\n\1 {2}labels: prometheus-operator$/mu);
+    expect(output).toMatch(/^( +)dedup:\n\1 {2}replica_label: replica$/mu);
     expect(output).toContain('no such metric');
   }
 });

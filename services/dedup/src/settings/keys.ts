@@ -82,7 +82,7 @@ const overrideList = z.array(override).superRefine((list, context) => {
 /** The keys of the `dedup` section, before the defaults that depend on other keys are filled in. */
 export const writtenSection = section({
   labels: preset.describe(
-    'Sets both label names for a kind of sender. prometheus-operator stands for cluster_label: prometheus and replica_label: prometheus_replica.',
+    'prometheus-operator stands for cluster_label: prometheus and replica_label: prometheus_replica. Pairs with those labels are recognised without it, but with it, rules for each cluster run for each Prometheus resource and shard.',
   ),
   cluster_label: derived(label(), DEFAULT_LABELS.cluster_label).describe('Label that names the cluster of a series.'),
   replica_label: derived(label(), DEFAULT_LABELS.replica_label).describe(

@@ -187,6 +187,8 @@ describe('configuration', () => {
     expect(replicaLabelsOfTenants(config)).toEqual([
       expect.objectContaining({ clusterLabel: 'k8s_cluster', replicaLabel: 'prometheus_replica' }),
       expect.objectContaining({ clusterLabel: 'cluster', replicaLabel: 'prometheus_replica' }),
+      { clusterLabel: 'prometheus', replicaLabel: 'prometheus_replica' },
+      { clusterLabel: 'cluster', replicaLabel: 'prometheus_replica' },
     ]);
   });
 
@@ -201,7 +203,11 @@ describe('configuration', () => {
     });
     const labels = ['other', 'inherits', 'replaces', 'off'].map(labelsOfTenants(config));
     expect(labels.map((own) => own.extraReplicaLabels)).toEqual([['site', 'ruler'], ['site'], ['zone'], undefined]);
-    expect(replicaLabelsOfTenants(config)).toEqual([{ clusterLabel: 'cluster', replicaLabel: 'zone' }]);
+    expect(replicaLabelsOfTenants(config)).toEqual([
+      { clusterLabel: 'cluster', replicaLabel: 'zone' },
+      { clusterLabel: 'prometheus', replicaLabel: 'prometheus_replica' },
+      { clusterLabel: 'cluster', replicaLabel: 'prometheus_replica' },
+    ]);
     expect(settingsDocument(dedupSettings(config, ENVIRONMENT)).json).not.toMatch(/site|ruler|zone/u);
   });
 

@@ -7,6 +7,10 @@ test('alerts lose all replica labels, and a tenant’s own only beside its clust
   const overrides = '[{ tenant: t, cluster_label: zone, extra_replica_labels: [ruler] }]';
   expect(labelDrops(configFromText(`dedup: { extra_replica_labels: [site], overrides: ${overrides} }`))).toEqual({
     dropLabels: new Set(['__replica__', 'site']),
-    dropBeside: [{ label: 'ruler', beside: 'zone' }],
+    dropBeside: [
+      { label: 'ruler', beside: 'zone' },
+      { label: 'prometheus_replica', beside: 'prometheus' },
+      { label: 'prometheus_replica', beside: 'cluster' },
+    ],
   });
 });
