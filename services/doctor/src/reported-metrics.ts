@@ -7,7 +7,6 @@ export const REPORTED = [
   'tandem_ingest_dropped_samples_total',
   'tandem_ingest_series_limit_used_ratio',
   'tandem_ingest_relabel_unpaired_requests_total',
-  'tandem_ingest_tenants',
   'tandem_ingest_other_writer',
   'tandem_ingest_doubtful_names',
   'tandem_ingest_record_bytes_total',

@@ -94,14 +94,14 @@ test('finds nothing wrong with a healthy site, and changes nothing once that has
   expect(before.equals(await data())).toBe(true);
 });
 
-test('shows what the running services know: merged tenants, and the answer of a broken target', async () => {
+test('shows what the running services know: the answer of a broken target', async () => {
   target.answer = () => ({ status: 404, body: 'no such route' });
   const tandem = await start('up');
   const body = bodyOf({ metric: 'up', cluster: 'team1', replica: 'a', timestampsMs: [Date.now()] });
-  for (const tenant of ['bank', 'shop']) await post(tandem.url, body, { 'x-scope-orgid': tenant });
+  await post(tandem.url, body);
   await untilDiagnosed(async () => {
     const { texts } = await runDoctor(folder.path, site());
-    expect(texts['instances']).toMatch(/store is broken.*no such route.*bank, shop.*tenant_header/su);
+    expect(texts['instances']).toMatch(/store is broken.*no such route/su);
   });
 });
 

@@ -1,7 +1,7 @@
 // What is wrong with a target, beyond its rate and lag.
 import type { Finding } from '@tandem/api/common';
 import { plural } from '@tandem/api/format';
-import { ageLimitOf, IS_TAKEN, mergedTenants, type TargetConfig, tenancyOf, wrongPathOf } from '@tandem/forward';
+import { ageLimitOf, IS_TAKEN, type TargetConfig, wrongPathOf } from '@tandem/forward';
 
 import type { MetricName } from '../reported-metrics.ts';
 import { type Facts, grew, listed, seriesOf } from './facts.ts';
@@ -27,7 +27,6 @@ export function targetFindings(facts: Facts, target: string): readonly Finding[]
     otherWriterFindings,
     dropFindings,
     filterFindings,
-    tenantFindings,
   ];
   return finders.flatMap((find) => find(facts, target));
 }
@@ -141,21 +140,7 @@ const DROPS: ReadonlyMap<string, readonly [string, string]> = new Map([
       '"tandem rejects list" shows the values. Raise the limit or add them to tenant_from.map, and run "tandem rejects retry".',
     ],
   ],
-  [
-    'native-histograms-not-in-format',
-    [
-      'its format has no native histograms',
-      'Use the format remote_write, or set the store’s send_native_histograms to false if it is meant to lack them.',
-    ],
-  ],
   ['too-old', ['they were too old', 'Raise or remove the store’s queue_config.sample_age_limit.']],
-  [
-    'custom-buckets-on-1.0',
-    [
-      'histograms with custom buckets need remote write 2.0',
-      'Set the store’s protobuf_message to io.prometheus.write.v2.Request.',
-    ],
-  ],
 ]);
 
 const SECOND_WRITER =
@@ -263,13 +248,4 @@ export function noTargetFindings(targets: readonly unknown[], hasRollups: boolea
       link: '#/system',
     },
   ];
-}
-
-function tenantFindings(facts: Facts, target: string): readonly Finding[] {
-  const config = configOf(facts, target);
-  const tenants = seriesOf(facts.instances, 'tandem_ingest_tenants').flatMap(({ labels }) => labels['user'] ?? []);
-  const merged = config && mergedTenants({ tenancy: tenancyOf(config) }, tenants);
-  if (merged === undefined) return [];
-  const problem = `Several tenants end up in one place at ${target}, where their equal series become one: ${listed(merged.tenants)}.`;
-  return [warning(problem, merged.remedy)];
 }

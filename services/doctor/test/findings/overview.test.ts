@@ -68,11 +68,6 @@ const LOSING: MetricFields = {
   tandem_forward_lost_to_retention_records_total: lately({}),
 };
 
-const twoTenants = (keys: string): Partial<Facts> => ({
-  instances: ['a', 'b'].map((user) => instanceOf({ ...FLOWING, tandem_ingest_tenants: [{ labels: { user } }] })),
-  config: configFromText(`forward: { targets: [{ name: store, url: "http://s", ${keys} }] }`),
-});
-
 const behind = (seconds: number, keys: string): Partial<Facts> => ({
   ...running({ tandem_forward_lag_seconds: [{ labels, value: seconds }] }),
   config: configFromText(`forward: { targets: [{ name: store, ${keys} }] }`),
@@ -165,10 +160,6 @@ const CASES: readonly (readonly [name: string, facts: Partial<Facts>, verdict: s
   ['Amazon within its limit', behind(3600, AMAZON), 'warning: Store store is behind.'],
   ['Amazon beyond its limit', behind(3601, AMAZON), 'failing: Store store will have a gap: Amazon takes no samples older than an hour, and it is further behind (and 1 more finding).'],
   ['a short outage', running(failure('network')), WELL],
-  ['tenants in one place', twoTenants(''), 'warning: Several tenants end up in one place at store, where their equal series become one: a, b.'],
-  ['tenants that are meant to be merged', twoTenants('merge_tenants: true'), WELL],
-  ['tenants that are passed on', twoTenants('tenant_header: X-Scope-OrgID'), WELL],
-  ['a store for one of two tenants', twoTenants('tenants: [a]'), WELL],
   ['retention nearly used', running({ tandem_forward_retention_used_ratio: [{ labels, value: 0.75 }] }), 'failing: Retention is about to remove samples that have not reached store.'],
   ['loss to retention', running({ tandem_dedup_lost_to_retention_records_total: [{ quiet: 1 }] }), 'failing: Retention has removed samples before they were read.'],
   ['a store that loses samples', running(LOSING), 'failing: Retention has removed samples that had not reached store.'],
@@ -278,7 +269,6 @@ test('a store that takes nothing is red, with its answer and a remedy for that r
   expect(findings.map(({ remedy }) => remedy)).toEqual([
     'Remove the cause, and send them again with "tandem rejects retry". Its answer is: HTTP 400: no such tenant',
   ]);
-  expect(judge(running(dropped('custom-buckets-on-1.0'))).findings[0]?.remedy).toContain('protobuf_message');
 });
 
 test.each(['out of order sample', 'duplicate sample for timestamp', '(err-mimir-sample-out-of-order)'])(
