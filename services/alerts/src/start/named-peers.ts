@@ -38,6 +38,7 @@ export class NamedPeers {
   readonly #server: Server;
   /** The peers whose last answer was that they run on another log. */
   #apart: readonly string[] = [];
+  #unanswering: readonly string[] = [];
   #state: 'starting' | 'running' | 'stopped' = 'starting';
   #timer: NodeJS.Timeout | undefined;
   #mark: string | undefined;
@@ -92,13 +93,25 @@ export class NamedPeers {
 
   /** A peer that is still starting is about to be refused, and must not make this instance unready. */
   async #probeAgain(): Promise<void> {
-    const apart = peersThatSaid(await this.#probe(), ['other']);
+    const answers = await this.#probe();
     if (this.#state !== 'running') return;
+    this.#reportUnanswering(answers);
+    const apart = peersThatSaid(answers, ['other']);
     if (apart.some((peer) => !this.#apart.includes(peer))) {
       this.#options.logger.error({ problem: problemOf(apart), remedy: REMEDY }, 'the cluster has fallen apart');
     }
     this.#apart = apart;
     this.#probeLater();
+  }
+
+  /** Such a peer is down, or it runs and was given no flag that opens its cluster address. */
+  #reportUnanswering(answers: Answers): void {
+    const peers = answers.filter(([, said]) => said.every((answer) => answer === 'unknown')).map(([peer]) => peer);
+    if (peers.some((peer) => !this.#unanswering.includes(peer))) {
+      const remedy = 'if it runs, give it --cluster.listen-address and the same log, or each instance pages by itself';
+      this.#options.logger.warn({ peers: peers.join(' '), remedy }, 'a peer does not answer');
+    }
+    this.#unanswering = peers;
   }
 
   /** Without its mark, a peer in the same folder would look like one in another, so it then asks nobody. */

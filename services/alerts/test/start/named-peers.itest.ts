@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 
 import { afterEach, expect, test } from '@jest/globals';
-import { NO_LOGGER } from '@tandem/runtime/telemetry';
+import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { freePort, tempDir, until } from '@tandem/testing';
 
 import { NamedPeers } from '../../src/start/named-peers.ts';
@@ -60,6 +60,18 @@ test('instances in one folder may have the same cluster address', async () => {
   const address = await newAddress();
   await start(log, address, [address]);
   await expect(start(log, address, [address])).resolves.toBeDefined();
+});
+
+test('a peer that does not answer is named in the log, and leaves the instance ready', async () => {
+  const peer = await newAddress();
+  const logged: unknown[] = [];
+  const logger: Logger = { ...NO_LOGGER, warn: ({ peers }) => logged.push(peers) };
+  const flags = { listenAddress: await newAddress(), peers: [peer] };
+  const named = new NamedPeers({ ...flags, log: newLog(), cluster: '', logger, intervalMs: 50 });
+  cleanups.push(() => named.stop());
+  await named.start();
+  await until(() => logged.length > 0, { what: 'the warning' });
+  expect([logged, named.problem()]).toEqual([[peer], undefined]);
 });
 
 test('a running instance reports a peer that comes up on another log, until that has gone', async () => {

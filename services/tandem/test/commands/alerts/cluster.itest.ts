@@ -122,6 +122,27 @@ describe('three instances on one data directory', () => {
   });
 });
 
+describe('instances with a data directory each', () => {
+  async function launchApart(name: string, ...flags: readonly string[]): Promise<AlertsPeer> {
+    const folder = memoryDir('alerts-apart');
+    cleanups.push(() => folder.remove());
+    const peer = await launchAlerts({ name, config: quickConfig('http://127.0.0.1:9/'), dir: folder.path, flags });
+    cleanups.push(() => peer.process.stop());
+    return peer;
+  }
+
+  test('are not ready, and do not start again, while a named peer runs', async () => {
+    const named = await launchApart('a');
+    await named.process.stop();
+    const naming = await launchApart('b', `--cluster.peer=${named.clusterAddress}`);
+    await until(async () => (await clusterOf(naming)).status === 'ready', { what: 'readiness without the peer' });
+    await named.process.start();
+    await until(async () => (await clusterOf(naming)).status === 'settling', { what: 'the peer’s answer' });
+    expect(await (await fetch(`${naming.url}/-/ready`)).text()).toContain('runs on another log');
+    await expect(launchApart('c', `--cluster.peer=${named.clusterAddress}`)).rejects.toThrow('runs on another log');
+  });
+});
+
 describe('one instance', () => {
   test('sends the resolved notification to the receiver of the reloaded configuration', async () => {
     const { sink, peers } = await stage(['a']);
