@@ -14,6 +14,8 @@ export interface PartitionLag extends Unread {
 /** The retention of the topics that are forwarded. */
 export interface Retention {
   readonly timeMs: number;
+  /** The age at which undelivered samples can be removed, if that is not `timeMs`. */
+  readonly backlogMs?: number;
   /** The size limit of each partition, if there is one. */
   readonly bytes: number | undefined;
   /** Whether undelivered samples outlast `timeMs` until space is short. */
@@ -76,7 +78,8 @@ export class LagWatch {
 
     const bySize = Math.max(0, ...(await Promise.all(oldest.map((backlog) => this.#sizeRatio(backlog, signal)))));
     const byRoom = records > 0 ? (this.#options.roomUsed?.() ?? 0) : 0;
-    const { ratio, limit } = nearestLimit(retention, { byTime: ageMs / retention.timeMs, bySize, byRoom });
+    const byTime = ageMs / (retention.backlogMs ?? retention.timeMs);
+    const { ratio, limit } = nearestLimit(retention, { byTime, bySize, byRoom });
     const lost = await this.#options.loss.check(backlogs, ratio >= COUNT_FROM_RATIO, signal);
     if (signal.aborted) return;
     metrics.retentionUsed.set({ target }, ratio);
