@@ -1,10 +1,12 @@
 import { CommandExit } from '@tandem/admin/command-exit';
+import { createFilesPrivately } from '@tandem/admin/log/private-files';
 import { useSmallBufferPool } from '@tandem/runtime/buffers';
 import { describeErrorInLines, remedyOf, TandemError } from '@tandem/runtime/errors';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 const [command, ...argv] = process.argv.slice(2);
 useSmallBufferPool();
+createFilesPrivately();
 
 try {
   // `tandem alerts` bypasses commander and the other commands to start faster.

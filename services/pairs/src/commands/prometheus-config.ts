@@ -1,4 +1,3 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
@@ -11,6 +10,7 @@ import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 import type { CommandsConfig } from '../config.ts';
 import { movePaths, readBase } from '../prometheus-config/base-file.ts';
 import { fleetConfigs, REPLICA_NAMES } from '../prometheus-config/fleet.ts';
+import { writeLike } from '../prometheus-config/write-like.ts';
 import type { PROMETHEUS_CONFIG } from './parameters.ts';
 
 const MAX_SHARDS = 1000;
@@ -30,11 +30,14 @@ export function prometheusConfig(flags: Arguments<typeof PROMETHEUS_CONFIG>, hos
     ...labels,
     ...(tenant === undefined ? {} : { tenant: { header: ingest.tenant_header, name: tenant } }),
   });
-  if (output !== undefined) mkdirSync(output, { recursive: true });
+  if (output !== undefined) {
+    const from = path.dirname(flags.base);
+    const texts = new Map(configs.map(({ name, config }) => [name, emitYaml(movePaths(config, from, output))]));
+    writeLike(flags.base, output, texts);
+  }
   for (const { name, config } of configs) {
     const file = path.join(output ?? '', name);
     console.log(output === undefined ? `---\n# ${file}\n${emitYaml(config).trimEnd()}` : file);
-    if (output !== undefined) writeFileSync(file, emitYaml(movePaths(config, path.dirname(flags.base), output)));
   }
   return EXIT_CODES.clean;
 }
