@@ -20,6 +20,7 @@ stream:
   partitions: 4
   kafka: { sasl: { mechanism: plain, username: tandem, password: ${SECRET}-sasl } }
 lease:
+  driver: embedded
   redis: { url: "redis://:${SECRET}-url@127.0.0.1:1", password: ${SECRET}-redis, sentinel_password: ${SECRET}-sentinel }
 forward:
   targets:

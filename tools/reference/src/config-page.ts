@@ -40,7 +40,8 @@ export function configPage(): Page {
       'environment variables, which override the file. Lists are comma-separated in flags and variables.\n' +
       '`${NAME}` in a value in the file expands to that environment variable, except in the text of relabeling rules.\n' +
       'Unknown keys are rejected. Paths in the file are\n' +
-      'relative to the file. Paths in flags and variables, and `storage.path`, are relative to the working directory.\n',
+      'relative to the file, and so is the default `storage.path`. Paths in flags and variables are relative to the\n' +
+      'working directory.\n',
     '## Most used\n',
     keyTable(mostUsed),
     '## Advanced\n',

@@ -17,3 +17,9 @@ export function parseAddress(text: string): Address | undefined {
 export function formatAddress({ host, port }: Address): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
+
+/** Returns the host for links to a server. The machine's name does not lead to one that listens on loopback. */
+export function linkHost({ host }: Address, machineName: string): string {
+  if (host === '127.0.0.1' || host === '::1' || host === 'localhost') return 'localhost';
+  return /^127(?:\.\d+){3}$/u.test(host) ? host : machineName;
+}

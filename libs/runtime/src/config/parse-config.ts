@@ -44,6 +44,8 @@ export type ConfigOutcome<Config> =
       readonly config: Config;
       readonly file: string | undefined;
       readonly warnings: readonly ConfigProblem[];
+      /** Returns where the key at a path is set, or `undefined` if it has its default. */
+      readonly sourceOf: (path: readonly string[]) => 'file' | 'flag or variable' | undefined;
     }
   | { readonly ok: false; readonly problems: readonly ConfigProblem[] };
 
@@ -80,21 +82,30 @@ export function parseConfig<Schema extends z.ZodType>(
   const message = ignoredKeysWarning(schema, raw);
   const ignoredKeys = message === undefined ? [] : [{ where: file?.file ?? 'configuration', message }];
   const warnings = [...env.problems, ...doubts, ...emptyKeys(content, schema, origins), ...ignoredKeys];
-  return { ok: true, config: deepFreeze(result.data), file: file?.file, warnings };
+  const sourceOf = (path: readonly string[]): 'file' | 'flag or variable' | undefined => {
+    if (origins.rank(path) > 0) return 'flag or variable';
+    const value = path.reduce<unknown>((parent, key) => (isRawMap(parent) ? parent[key] : undefined), raw);
+    return value === undefined ? undefined : 'file';
+  };
+  return { ok: true, config: deepFreeze(result.data), file: file?.file, warnings, sourceOf };
 }
 
-/** Returns the file of a configuration that may be invalid, and the value of one key as it is written, if it is found. */
-export function peekConfig(
-  schema: z.ZodType,
-  sources: ConfigSources,
-  path: readonly string[],
-): { readonly file: string | undefined; readonly value: unknown } {
+/** One key of a configuration that may be invalid. */
+export interface PeekedKey {
+  readonly file: string | undefined;
+  /** The value as it is written, if it is found. */
+  readonly value: unknown;
+  /** Whether a flag or variable sets it. */
+  readonly isOverridden: boolean;
+}
+
+export function peekConfig(schema: z.ZodType, sources: ConfigSources, path: readonly string[]): PeekedKey {
   const keys = settableKeys(schema);
   const flags = readFlags(keys, sources.argv);
   const file = readSource(schema, sources, flags, []);
   const assignments = [...readEnv(keys, sources.env).assignments, ...flags.assignments];
   const assigned = assignments.findLast((assignment) => assignment.path.join('.') === path.join('.'));
-  return { file: file?.file, value: assigned?.text ?? file?.peek(path) };
+  return { file: file?.file, value: assigned?.text ?? file?.peek(path), isOverridden: assigned !== undefined };
 }
 
 function readSource(

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-import { filePath, section } from '../config/index.ts';
+import { derived, filePath, section } from '../config/index.ts';
 
 /** The keys of Prometheus' `tls_config`. */
 export const tlsKeys = {
@@ -16,6 +16,9 @@ export const tlsKeys = {
 
 /** Configures TLS for an outgoing connection. */
 export const tlsSection = section({
-  enabled: z.boolean().default(false).describe('Enables TLS.'),
+  enabled: derived(z.boolean(), 'false').describe('Enables TLS. By default any other key of this section does so too.'),
   ...tlsKeys,
-});
+}).transform(({ enabled, ...keys }) => ({
+  enabled: enabled ?? Object.values(keys).some((value) => value !== undefined && value !== false),
+  ...keys,
+}));

@@ -1,4 +1,4 @@
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 
 import { askStoragePaths, listeningPorts } from '@tandem/admin/status/whereabouts';
 
@@ -17,8 +17,8 @@ export interface Located {
 const DEFAULT_PORTS = [9460, 9461];
 
 /**
- * Finds the installation that a configuration describes. Its data is where a running service says, or else where the
- * path leads from the current folder, or else from that of the file.
+ * Finds the installation that a configuration describes. Its data is where a running service says, or else in
+ * `storage.path`.
  *
  * @param isPathGiven whether the user has named the folder, which is then the one to examine
  */
@@ -27,8 +27,7 @@ export async function locate({ installation, file }: Loaded, isPathGiven: boolea
   const answers = await askStoragePaths(file);
   const told = answers.flatMap((path) => path ?? []);
   const here = resolve(config.storage.path);
-  const atFile = file === undefined ? [] : [resolve(dirname(file), config.storage.path)];
-  const paths = isPathGiven || told.includes(here) ? [here] : told.length > 0 ? told : [here, ...atFile];
+  const paths = isPathGiven || told.includes(here) ? [here] : told;
   const found = paths.map((path) => installation.at(path)).find((one) => !one.isLogMissing()) ?? installation.at(here);
   return { installation: found, signOfLife: answers.length > 0 ? serviceSign(told[0]) : portSign(config) };
 }

@@ -7,6 +7,7 @@ import type { Logger } from '@tandem/runtime/telemetry';
 
 import { type LoadedConfig, loadServiceConfig, sourcesOf } from './load.ts';
 import { DEFAULT_STORAGE_PATH, tandemSchema } from './schema.ts';
+import { storagePlace } from './storage-place.ts';
 
 interface ReadVersion {
   readonly loaded: LoadedConfig;
@@ -27,9 +28,9 @@ export class ConfigFile {
       this.#last = this.#read(present);
       this.lastGood = new LastGood('tandem', this.loaded.config.storage.path, this.loaded.file);
     } catch (error) {
-      const { file, value } = peekConfig(tandemSchema, this.#sourcesOf(present), ['storage', 'path']);
-      const storagePath = typeof value === 'string' ? value : DEFAULT_STORAGE_PATH;
-      this.lastGood = new LastGood('tandem', storagePath, file);
+      const { file, value, isOverridden } = peekConfig(tandemSchema, this.#sourcesOf(present), ['storage', 'path']);
+      const written = typeof value === 'string' ? value : DEFAULT_STORAGE_PATH;
+      this.lastGood = new LastGood('tandem', storagePlace(written, isOverridden ? undefined : file), file);
       this.#last = this.lastGood.fallBack(error, present.seen, ({ keys, seen }) => {
         // The same file may be named by another relative path now.
         const texts = new Map(Array.from(seen.texts.values(), (text) => [file ?? '', text]));

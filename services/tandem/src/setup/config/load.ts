@@ -5,9 +5,10 @@ import { unreadableFiles } from '@tandem/admin/unreadable-files';
 import { type ConfigSources, formatProblem, parseConfig } from '@tandem/runtime/config';
 
 import { DEFAULT_CONFIG_FILE } from './default-file.ts';
-import { idleSettings } from './idle-settings.ts';
+import { idleSettings, missingLines } from './idle-settings.ts';
 import { type TandemConfig, tandemSchema } from './schema.ts';
 import { labelTenantWarnings } from './label-tenants.ts';
+import { leftBehindProblems, storagePlace } from './storage-place.ts';
 import { entryProblems, targetWarnings, topicProblems } from './target-warnings.ts';
 
 export interface LoadedConfig {
@@ -28,7 +29,7 @@ export function loadConfig(argv: readonly string[], file?: string): LoadedConfig
 }
 
 export interface InspectedConfig {
-  /** It is set in spite of problems if those are only files that cannot be read. */
+  /** It is set in spite of problems if those are only files that cannot be read, or lines that are missing. */
   readonly loaded: LoadedConfig | undefined;
   readonly problems: readonly string[];
 }
@@ -51,10 +52,13 @@ export function sourcesOf(argv: readonly string[], file?: string): ConfigSources
 function withUnreadFile(inspected: InspectedConfig): InspectedConfig {
   const { loaded } = inspected;
   if (loaded === undefined || loaded.file !== undefined) return inspected;
-  return { ...inspected, loaded: { ...loaded, warnings: [...loaded.warnings, ...unreadDefaultFile(existsSync)] } };
+  return { loaded, problems: [...inspected.problems, ...unreadDefaultFile(existsSync)] };
 }
 
-/** Prometheus' files end in `.yml`, so people give this one the same extension. */
+/**
+ * Prometheus' files end in `.yml`, so people give this one the same extension. Passing it over would start Tandem without
+ * its users and stores, and reading it could move an installation that has run without it to another log.
+ */
 export function unreadDefaultFile(exists: (file: string) => boolean): readonly string[] {
   const advice = `tandem.yml: this file is not read: rename it to ${DEFAULT_CONFIG_FILE}, or add --config.file=tandem.yml`;
   return exists('tandem.yml') ? [advice] : [];
@@ -68,9 +72,20 @@ export function configFromText(text: string): TandemConfig {
 function inspect(sources: ConfigSources, unopenedKey?: string): InspectedConfig {
   const outcome = parseConfig(tandemSchema, sources);
   if (!outcome.ok) return { loaded: undefined, problems: outcome.problems.map(formatProblem) };
-  const { config, file, warnings } = outcome;
+  const { file, warnings, sourceOf } = outcome;
+  const written = outcome.config.storage.path;
+  const path = storagePlace(written, sourceOf(['storage', 'path']) === 'flag or variable' ? undefined : file);
+  const config = Object.freeze({ ...outcome.config, storage: Object.freeze({ ...outcome.config.storage, path }) });
+  // A text comes from the program, and not from an operator who may have forgotten a line.
+  const missing = sources.text === undefined ? missingLines(config, (key) => sourceOf(key) !== undefined) : [];
   const unreadable = unreadableFiles(config).filter(({ where }) => where !== unopenedKey);
-  const problems = [...unreadable, ...entryProblems(config), ...topicProblems(config)].map(formatProblem);
+  const problems = [
+    ...unreadable,
+    ...missing,
+    ...leftBehindProblems(written, path),
+    ...entryProblems(config),
+    ...topicProblems(config),
+  ].map(formatProblem);
   const all = [
     ...warnings,
     ...idleSettings(config),

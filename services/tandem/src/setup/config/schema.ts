@@ -40,7 +40,7 @@ const storageSection = section({
     .string()
     .min(1)
     .default(DEFAULT_STORAGE_PATH)
-    .describe('Directory of the embedded log and the embedded leases.'),
+    .describe('Directory of the embedded log and the embedded leases. The default lies beside the configuration file.'),
   max_size: size({ min: '16MiB' })
     .optional()
     .describe(

@@ -24,6 +24,7 @@ function inspected(text: string, argv: readonly string[] = []): Record<'problems
 const target = (more: string): string => `forward:\n  targets:\n    - name: a\n      url: http://a/\n      ${more}\n`;
 const topic = (keys: string): string =>
   `forward: { targets: [{ name: a, kafka: { topic: a, brokers: ["a:9092"], ${keys} } }] }`;
+const onKafka = (keys: string): string => `stream: { driver: kafka, kafka: { brokers: ["a:9092"], ${keys} } }`;
 const alertmanager = (keys: string): string => `rollup: { alerting: { alertmanagers: [{ ${keys} }] } }`;
 
 describe('an ordinary mistake in tandem.yaml', () => {
@@ -49,6 +50,12 @@ describe('an ordinary mistake in tandem.yaml', () => {
     ['dedup: { labels: prometheus_operator }', 'did you mean "prometheus-operator"?'],
     ['dedup:\n  labels: prometheus-operator\n  replica_label: a\n', ':3:3: dedup.replica_label: conflicts with'],
     ['stream: { partitions: "${PARTITIONS:-8}" }', ':1:23: this looks like a variable'],
+    ['stream: { kafka: { brokers: ["a:9092"] } }', 'has no effect without "stream.driver: kafka"'],
+    [onKafka('sasl: { username: u, password: p }'), 'without "stream.kafka.sasl.mechanism: plain'],
+    [onKafka('sasl: { password: p }'), 'without "stream.kafka.sasl.mechanism: plain'],
+    ['lease: { redis: { url: "redis://a" } }', 'has no effect without "lease.driver: redis"'],
+    [topic('sasl: { username: a, password: b }'), 'without "forward.targets[0].kafka.sasl.mechanism: plain'],
+    ['rollup: { kubernetes: { rule_namespace_selector: {} } }', 'without "rollup.kubernetes.rule_selector: {}"'],
   ])('%j is refused with its remedy', (text, expected) => {
     expect(inspected(text).problems).toContain(expected);
   });
@@ -63,13 +70,7 @@ describe('an ordinary mistake in tandem.yaml', () => {
     ['storage: { path: "$(DATA)/a" }', 'this looks like a variable'],
     ['storage: { path: "${DATA:data}" }', 'this looks like a variable'],
     ['storage: { path: "%{DATA}" }', 'this looks like a variable'],
-    ['stream: { kafka: { brokers: ["a:9092"] } }', 'has no effect without "stream.driver: kafka"'],
-    ['stream: { kafka: { sasl: { username: u, password: p } } }', 'without "stream.kafka.sasl.mechanism"'],
-    ['stream: { kafka: { sasl: { password: p } } }', 'without "stream.kafka.sasl.mechanism"'],
-    ['lease: { redis: { url: "redis://a" } }', 'has no effect without "lease.driver: redis"'],
-    ['stream: { kafka: { tls: { ca_file: tandem.yaml } } }', 'without "stream.kafka.tls.enabled: true"'],
-    [topic('tls: { ca_file: tandem.yaml }'), 'without "forward.targets[0].kafka.tls.enabled: true"'],
-    [topic('sasl: { username: a, password: b }'), 'without "forward.targets[0].kafka.sasl.mechanism"'],
+    [`${onKafka('')}\nstorage: { max_size: 1GiB }`, 'has no effect without "stream.driver: embedded"'],
   ])('%j starts, with a warning', (text, expected) => {
     expect(inspected(text)).toEqual({ problems: '', warnings: expect.stringContaining(expected) });
   });
@@ -78,8 +79,24 @@ describe('an ordinary mistake in tandem.yaml', () => {
     ['dedup:\nforward:\n  targets:\n', []],
     ['dedup:\n  cluster_label:\n', ['--dedup.cluster-label=a']],
     [target('bearer_token: "$2y$10$ABC $${KEPT}"'), []],
+    ['stream: { driver: embedded, kafka: { brokers: ["a:9092"] } }', []],
+    [onKafka(''), ['--stream.driver=embedded']],
+    ['lease: { driver: embedded, redis: { url: "redis://a" } }', []],
   ])('%j with the flags %j is no mistake', (text, argv) => {
     expect(inspected(text, argv)).toEqual({ problems: '', warnings: '' });
+  });
+
+  test.each([
+    ['', false],
+    ['insecure_skip_verify: false', false],
+    ['ca_file: ca.pem', true],
+    ['cert_file: a.pem, key_file: a.key', true],
+    ['server_name: kafka', true],
+    ['enabled: false, ca_file: ca.pem', false],
+  ])('with tls: { %s }, whether Kafka is reached by TLS is %s', (keys, isEnabled) => {
+    const file = join(folder.path, 'tandem.yaml');
+    writeFileSync(file, onKafka(`tls: { ${keys} }`));
+    expect(inspectConfig([], file).loaded?.config.stream.kafka.tls.enabled).toBe(isEnabled);
   });
 
   test('a file with the other extension is not passed over in silence', () => {
