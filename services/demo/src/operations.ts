@@ -8,10 +8,10 @@ export const DEMO_OPERATIONS: readonly Operation<unknown, DemoHost>[] = [
     name: 'sink',
     summary: 'run a remote-write store that checks for reordering, gaps and duplicates, with results at /report',
     shortSummary: 'run a remote-write store that checks for reordering, gaps and duplicates',
-    examples: ['tandem sink --listen-address=localhost:9470'],
+    examples: ['tandem sink --listen-address=127.0.0.1:9471'],
     role: 'local',
     parameters: {
-      listenAddress: takes.text('--listen-address <address>', 'address to listen on', ':9470'),
+      listenAddress: takes.text('--listen-address <address>', 'address to listen on', '127.0.0.1:9470'),
       replicaLabel: takes.text('--replica-label <label>', 'label that series must not have', '__replica__'),
       maxSeries: takes.count('--max-series <number>', 'maximum number of series to check', '100000'),
     },

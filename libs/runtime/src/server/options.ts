@@ -23,6 +23,8 @@ export interface ServerOptions {
   readonly logger: Logger;
   /** The message logged for each bound address, with the field `address`. Defaults to `listening`. */
   readonly listeningMessage?: string;
+  /** Says in that message why the server has `listenAddress`, and how to change that. */
+  readonly listeningNote?: string | undefined;
   readonly metrics: Metrics;
   /** Returns why the process should be restarted, if it should. `/-/healthy` then answers 503, whoever serves it. */
   readonly unhealthy?: () => readonly string[];

@@ -12,6 +12,8 @@ export interface ServerTls {
   version(): number;
   /** Whether client certificates are requested. This is fixed at startup. */
   readonly requestsClientCert: boolean;
+  /** Whether every client needs a certificate of a configured authority at present. */
+  verifiesEveryClient?(): boolean;
   /** Returns the reason to reject a client after the handshake, or `undefined` to accept it. */
   refusal(socket: TLSSocket): string | undefined;
 }

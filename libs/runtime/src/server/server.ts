@@ -111,10 +111,12 @@ export class HttpServer {
 
   /** @throws {TandemError} `TANDEM_SERVER_ADDRESS_IN_USE`, `TANDEM_SERVER_ADDRESS` */
   async start(): Promise<void> {
+    const { logger, listeningMessage = 'listening', listeningNote } = this.#options;
     for (const listener of this.#listeners) {
       const address = await listener.start();
+      const note = this.#addresses.length === 0 && listeningNote !== undefined ? { note: listeningNote } : {};
       this.#addresses = [...this.#addresses, address];
-      this.#options.logger.info({ address: formatAddress(address) }, this.#options.listeningMessage ?? 'listening');
+      logger.info({ address: formatAddress(address), ...note }, listeningMessage);
     }
   }
 

@@ -1,6 +1,8 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import { operatorName } from '@tandem/admin/command/operator-name';
 import type { Hosting } from '@tandem/admin/command/run-operation';
+import { markIfNew } from '@tandem/admin/log/storage-folder';
+import type { Log } from '@tandem/log';
 import { createLogger } from '@tandem/runtime/telemetry';
 
 import type { TandemHost } from '../catalogue.ts';
@@ -47,7 +49,11 @@ function hostOf(argv: readonly string[]): TandemHost {
       // These commands change the log as the file says, so an earlier version of it will not do.
       const { config } = loadConfig(argv);
       const logger = createLogger({ level: 'warn', format: config.log.format });
-      return { config, logger, open: () => openDriver(config, logger), openKafka: () => openKafka(config, logger) };
+      const open = (): Promise<Log> => {
+        if (config.stream.driver === 'embedded') markIfNew(config.storage.path);
+        return openDriver(config, logger);
+      };
+      return { config, logger, open, openKafka: () => openKafka(config, logger) };
     },
     installation: () => installationOf(load()),
     inspect: () => inspectInstallation(argv),
