@@ -6,6 +6,7 @@ import { type Destination, Notifier, type NotifierSettings } from '@tandem/notif
 import { type ActiveRules, ROLLUP_METRICS } from '@tandem/rollup';
 import { tenantLabelling } from '@tandem/rollup/setup';
 import { isAlerting } from '@tandem/rule-sources/config';
+import { linkHost } from '@tandem/runtime/config/address';
 import { processBudget } from '@tandem/runtime/memory';
 import { WALL_CLOCK } from '@tandem/runtime/time';
 
@@ -71,7 +72,8 @@ export function notifierSettings({
 }: Pick<ServiceOptions, 'config' | 'defaultAddress'> & { readonly isTls?: boolean }): NotifierSettings {
   const { rollup, web, ingest, dedup } = config;
   const { alerting } = rollup;
-  const own = `${isTls ? 'https' : 'http'}://${hostname()}:${(web.listen_address ?? defaultAddress).port}`;
+  const address = web.listen_address ?? defaultAddress;
+  const own = `${isTls ? 'https' : 'http'}://${linkHost(address, hostname())}:${address.port}`;
   const labelsOf = labelsOfTenants(dedup);
   return {
     isEnabled: isAlerting(config),
