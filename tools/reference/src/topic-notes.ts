@@ -215,6 +215,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       'spread clusters, where `by` is `target` or absent for `series`. A new log starts with such a record, which has `isByCluster`. ' +
       'Without that, series that lack a replica have the key tenant//partition. On Kafka it has `isLean`, and the topics of alerts, `instances`, `layout`, ' +
       '`window-index`, `rule-sets` and the two of aggregates then have one partition each. ' +
+      'It also has `isLoopbackByDefault` there, without which a process that has no users needs a listen address. ' +
       'A log that is created with over 8 partitions has `mergePartitions: 8` for `partials` and `rollups`. ' +
       'After a change, the topics of samples, elections and rollups get the suffix `.v1`, ' +
       '`.v2` and so on. Earlier topics are still read until their records expire. `tandem log restore` ' +

@@ -47,6 +47,9 @@ export async function storeFirstLayout(
   const small = topics.filter(({ name }) => hasOtherAdmins && isSmallTopic(prefix, name));
   const counts = await Promise.all(small.map(({ name }) => countPartitions(log, name)));
   const isLean = hasOtherAdmins && counts.every((count) => count <= 1);
+  // An attempt that was interrupted has left `layout`, and any other topic only after its record.
+  const isUnused = small.every(({ name }, index) => name === layout.name || counts[index] === 0);
+  const isLoopbackByDefault = hasOtherAdmins && (isUnused || stored?.isLoopbackByDefault === true);
   const [outcome] = await log.createTopics([isLean ? { ...layout, partitions: 1 } : layout]);
   const ofResults = await Promise.all(MERGE_TOPICS.map((id) => countPartitions(log, topicName(prefix, id))));
   const isLimited = isWide && ofResults.every((count) => count <= MAX_MERGE_PARTITIONS);
@@ -56,6 +59,7 @@ export async function storeFirstLayout(
     past: [],
     ...(isLean && { isLean }),
     isByCluster: true,
+    ...(isLoopbackByDefault && { isLoopbackByDefault }),
     ...(isLimited && { mergePartitions: MAX_MERGE_PARTITIONS }),
     ...(spread.length > 0 && { spread }),
   };

@@ -17,6 +17,8 @@ export interface LogLayout {
   readonly isLean?: true | undefined;
   /** Set if series without a replica go to the partition of their cluster. Otherwise their fingerprint decides. */
   readonly isByCluster?: true | undefined;
+  /** Set on Kafka if no release has used the log that listens on all interfaces without users. */
+  readonly isLoopbackByDefault?: true | undefined;
   /** The partitions of `partials` and `rollups`, if they have fewer than the log was created with. */
   readonly mergePartitions?: number | undefined;
   /**
@@ -201,7 +203,7 @@ export async function waitForOtherLayout(
 function decode(topic: string, value: Uint8Array | null): LogLayout | undefined {
   if (value === null) return undefined;
   const parsed = JSON.parse(new TextDecoder().decode(value)) as StoredLayout;
-  const { version, partitions, spread, isLean, isByCluster, mergePartitions, copied } = parsed;
+  const { version, partitions, spread, isLean, isByCluster, isLoopbackByDefault, mergePartitions, copied } = parsed;
   const { past } = copied ?? parsed;
   if (version !== undefined && partitions !== undefined && past !== undefined) {
     return {
@@ -211,6 +213,7 @@ function decode(topic: string, value: Uint8Array | null): LogLayout | undefined 
       ...(spread === undefined ? {} : { spread }),
       ...(isLean && { isLean }),
       ...(isByCluster && { isByCluster }),
+      ...(isLoopbackByDefault && { isLoopbackByDefault }),
       ...(mergePartitions !== undefined && { mergePartitions }),
       ...copied,
     };

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
 import { isTopicOf } from '@tandem/admin/log/embedded';
+import { copyOrigin } from '@tandem/admin/log/storage-folder';
 import { readLayout, restoreRecord, type TopicId } from '@tandem/log';
 import {
   type Backup,
@@ -103,6 +104,7 @@ async function copy(
     giveToFolderOwner(partial);
     const copied = await log.backup(partial, optionsFor(log));
     await finish?.(partial);
+    copyOrigin(from.storage.path, folder);
     await rename(partial, join(folder, 'log'));
     const parent = await open(folder);
     await parent.sync().finally(() => parent.close());

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
+import { isInherited } from '@tandem/admin/log/storage-folder';
 import { registryPlace } from '@tandem/admin/log/target-registry';
 import { formatBytes, formatSeconds } from '@tandem/api/format';
 import {
@@ -176,7 +177,12 @@ class Move {
     }
     // Only positions cite the offsets of `aggregates`, and those are moved.
     const { aggregates: _, ...starts } = this.#starts;
-    await this.#to.append([restoreRecord(topicName(this.#prefix, 'layout'), { ...layout, starts })]);
+    const moved: LogLayout = {
+      ...layout,
+      starts,
+      isLoopbackByDefault: isInherited(this.#options.folder) ? undefined : true,
+    };
+    await this.#to.append([restoreRecord(topicName(this.#prefix, 'layout'), moved)]);
     await this.#copyPositions();
     for (const { topic, partition, end } of ends) {
       if ((await this.#from.bounds(topic, partition)).end !== end)

@@ -1,3 +1,4 @@
+import { hasData, leaveMark, LEFT_BEHIND_MARK } from '@tandem/admin/log/storage-folder';
 import { describeDifferences, describeMismatches } from '@tandem/admin/log/topic-problems';
 import type { Arguments } from '@tandem/admin/operation/parameters';
 import { type TopicDifference, type TopicId, topicName, type TopicOutcome, topicSettings } from '@tandem/log';
@@ -15,6 +16,8 @@ export async function createTopics({ isEmpty }: Arguments<typeof CREATE>, host: 
   const drivers = host.drivers();
   if (!isEmpty) await takeEmbeddedLogAlong(drivers);
   const { config, open } = drivers;
+  const folder = config.storage.path;
+  if (isEmpty && config.stream.driver === 'kafka' && hasData(folder)) leaveMark(folder, LEFT_BEHIND_MARK);
   const log = withActiveLayout(await open(), config);
   try {
     const topics = topicSettings(topicOptions(config));

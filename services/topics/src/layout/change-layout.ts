@@ -168,6 +168,7 @@ async function drainedLayout(
         starts: current.starts,
         isLean: current.isLean,
         ...(isByCluster && { isByCluster }),
+        ...(current.isLoopbackByDefault && { isLoopbackByDefault: true }),
         mergePartitions: current.mergePartitions,
       };
       await log.createTopics(physicalTopics(config, layout));
