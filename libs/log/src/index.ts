@@ -57,6 +57,14 @@ export {
   type RecordHeaders,
   transientBufferOf,
 } from './record.ts';
-export { TOPICS, topicName, topicSettings, type TopicId, type TopicOptions, type TopicSettings } from './topics.ts';
+export {
+  backlogMsOnKafka,
+  TOPICS,
+  topicName,
+  topicSettings,
+  type TopicId,
+  type TopicOptions,
+  type TopicSettings,
+} from './topics.ts';
 export { TextCache } from './text-cache.ts';
 export type { WriteObserver } from './repartition/observed-claim.ts';

@@ -13,7 +13,7 @@ export type Retention = Pick<TopicSettings, 'retentionMs' | 'retentionBytes'>;
 /** Compares the limits that a topic has with the wanted ones. */
 export function retentionDifferences(wanted: TopicSettings, actual: Retention): readonly TopicDifference[] {
   return [
-    ...compare(wanted.name, RETENTION_TIME, wanted.retentionMs, actual.retentionMs),
+    ...compare(wanted.name, RETENTION_TIME, wanted.backlogMs ?? wanted.retentionMs, actual.retentionMs),
     ...compare(wanted.name, RETENTION_SIZE, wanted.retentionBytes, actual.retentionBytes),
   ];
 }

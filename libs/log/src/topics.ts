@@ -9,6 +9,11 @@ export interface TopicSettings {
   readonly policy: 'delete' | 'compact';
   /** The age at which records are deleted. Absent for compacted topics. */
   readonly retentionMs?: number;
+  /**
+   * The age at which Kafka's brokers delete records, if Tandem itself deletes the delivered ones at `retentionMs`.
+   * Absent for the embedded log, which knows its consumers.
+   */
+  readonly backlogMs?: number;
   /** The size per partition above which the oldest records are deleted. Unlimited if absent. */
   readonly retentionBytes?: number;
   /** The longest time that deleted records may stay in a compacted topic. Unlimited if absent. */
@@ -21,6 +26,21 @@ export interface TopicSettings {
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 const MIB = 1_048_576;
+
+/**
+ * Kafka's brokers delete even undelivered samples at this age, which bounds the topics while nobody trims them. The 30
+ * days of `elections` and `commands` outlast it.
+ */
+const LONGEST_BACKLOG_MS = 28 * DAY;
+
+/** Returns how long an undelivered sample can wait on Kafka. */
+export function backlogMsOnKafka(stream: {
+  readonly samples_retention_time: number;
+  readonly keep_backlog?: boolean | undefined;
+}): number {
+  const { samples_retention_time: retentionMs, keep_backlog: keepsBacklog = true } = stream;
+  return keepsBacklog ? Math.max(retentionMs, LONGEST_BACKLOG_MS) : retentionMs;
+}
 
 type TopicShape = Pick<TopicSettings, 'policy' | 'retentionMs' | 'maxCompactionLagMs'>;
 
@@ -82,6 +102,8 @@ export interface TopicOptions {
   /** Overrides the retention of `samples`, `deduped`, `partials`, `rollups` and `aggregates`. */
   readonly samplesRetentionMs?: number;
   readonly samplesRetentionBytes?: number;
+  /** The `backlogMs` of those topics. */
+  readonly samplesBacklogMs?: number;
   /** Whether the installation has rules, and so uses `rule-sets`. Others need neither that topic nor rights on it. */
   readonly hasRuleSets?: boolean;
 }
@@ -120,6 +142,9 @@ export function topicSettings(options: TopicOptions): readonly TopicSettings[] {
       ...(options.replicationFactor === undefined ? {} : { replicationFactor: options.replicationFactor }),
       ...(SAMPLE_TOPICS.has(id) && options.samplesRetentionBytes !== undefined
         ? { retentionBytes: options.samplesRetentionBytes }
+        : {}),
+      ...(SAMPLE_TOPICS.has(id) && options.samplesBacklogMs !== undefined
+        ? { backlogMs: options.samplesBacklogMs }
         : {}),
     };
   });

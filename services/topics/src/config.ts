@@ -16,6 +16,7 @@ export interface LogKeys {
     readonly partitions: number;
     readonly spread: readonly SpreadEntry[];
     readonly samples_retention_time: number;
+    readonly keep_backlog?: boolean;
     readonly samples_retention_size?: number | undefined;
     readonly kafka: {
       readonly topic_prefix: string;

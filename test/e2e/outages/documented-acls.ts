@@ -9,6 +9,7 @@ const GROUP = 3;
 const TRANSACTIONAL_ID = 5;
 export const READ = 3;
 export const WRITE = 4;
+const DELETE = 6;
 const DESCRIBE = 8;
 const DESCRIBE_CONFIGS = 10;
 const ALLOW_PREFIXED = { permissionType: 3, resourcePatternType: 4, host: '*' };
@@ -26,7 +27,7 @@ export function aclsOf(service: string, row = service): Acl[] {
       .find((line) => line.startsWith(`| ${row} `))
       ?.split('|')
       .slice(2) ?? [];
-  const [read = [], written = [], groups = []] = cells.map((cell) => cell.match(/[\w-]+/gu) ?? []);
+  const [read = [], written = [], groups = [], trimmed = []] = cells.map((cell) => cell.match(/[\w-]+/gu) ?? []);
   const allow = (operation: number, resourceType: number, names: readonly string[]): Acl[] =>
     names.map((name) => ({
       ...ALLOW_PREFIXED,
@@ -41,6 +42,7 @@ export function aclsOf(service: string, row = service): Acl[] {
     allow(DESCRIBE, GROUP, ['']),
     allow(READ, TOPIC, read),
     allow(WRITE, TOPIC, written),
+    allow(DELETE, TOPIC, trimmed),
     allow(READ, GROUP, groups),
     allow(WRITE, TRANSACTIONAL_ID, groups),
   ].flat();

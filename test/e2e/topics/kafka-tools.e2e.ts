@@ -84,7 +84,7 @@ describeWith('topics that Kafka’s own tools have changed', () => {
     });
     await alter('deduped', 'retention.ms', '3600000');
     up = await launchTandem({ command: 'up', config: site() });
-    await up.process.waitForLine(/level=warn.*retention\.ms is 1h instead of 6h in \S+deduped/u);
+    await up.process.waitForLine(/level=warn.*retention\.ms is 1h instead of 4w in \S+deduped/u);
     const { url } = up;
     const clusters = ['a', 'b', 'c', 'd'];
     const senders = clusters.map((cluster) =>
@@ -105,11 +105,11 @@ describeWith('topics that Kafka’s own tools have changed', () => {
     const { states, texts } = await runDoctor(backend.dir, site(), { flags: ['--timeout=2m', LIMIT] });
     expect(states['log']).toBe('warning');
     const text = texts['log']?.replaceAll(backend.prefix, '');
-    expect(text).toContain('partitions 1; retention 6h ');
+    expect(text).toContain('partitions 1; retention 6h (4w if undelivered) ');
     expect(text).toContain(
       'retention.bytes is unlimited instead of 1MiB in samples, deduped, partials, rollups and 1 more.',
     );
-    expect(text).toContain('retention.ms is 1h instead of 6h in deduped.');
+    expect(text).toContain('retention.ms is 1h instead of 4w in deduped.');
     expect(text).toContain('segment.ms is 60000 instead of 86400000 in windows');
     expect(text).toMatch(/stay unused: partitions is 2 instead of 1 in samples/u);
   });
@@ -135,7 +135,7 @@ describeWith('topics that Kafka’s own tools have changed', () => {
     await until(isAnswered(503), { what: 'a refusal that senders retry' });
     const { code, output } = await apply(LIMIT);
     expect(output).toContain('set samples: max.message.bytes from 150 to 1064960');
-    expect(output).toContain('set deduped: retention.ms from 1h to 6h');
+    expect(output).toContain('set deduped: retention.ms from 1h to 4w');
     expect(output).toContain('held back samples: retention.bytes from unlimited to 1MiB (needs --shorten)');
     expect(code).toBe(1);
     expect(await settingsOf('samples')).toMatchObject({ 'retention.bytes': '-1', 'cleanup.policy': 'delete' });

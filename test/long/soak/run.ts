@@ -102,7 +102,7 @@ function configure(dir: string, outside: Outside): string {
   writeFileSync(join(dir, 'alertmanager.yml'), JSON.stringify(routing));
   writeFileSync(join(dir, 'rules.yml'), JSON.stringify(ruleFile()));
   return JSON.stringify({
-    storage: { max_size: '16MiB' },
+    storage: { max_size: '16MiB', when_full: 'refuse' },
     // Space ends the wait for the store before this does.
     stream: { partitions: PARTITIONS, samples_retention_time: '2d' },
     dedup: { failover_timeout: '10m' },

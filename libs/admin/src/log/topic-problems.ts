@@ -59,7 +59,7 @@ const ON_KAFKA: Readonly<Record<TopicDifference['effect'], TopicAdvice>> = {
   'keeps-less': {
     problem: 'The brokers delete records earlier than configured',
     remedy:
-      'Run "tandem topics apply", or configure what the brokers have. Forward’s warnings and the rules’ windows count on the configured retention.',
+      'Run "tandem topics apply". Until then the brokers delete undelivered samples at these limits, and forward does not warn in time.',
   },
   'keeps-more': {
     problem: 'The brokers keep more records than configured',
@@ -83,7 +83,7 @@ const ON_KAFKA: Readonly<Record<TopicDifference['effect'], TopicAdvice>> = {
 /** Only the retention can differ there. */
 const ON_EMBEDDED: TopicAdvice = {
   problem: 'The log has another retention than this configuration',
-  remedy: 'It takes the configured one when Tandem starts. A shorter one removes undelivered samples too.',
+  remedy: 'It takes the configured one when Tandem starts. A smaller size removes undelivered samples too.',
 };
 
 /** Names every difference that Tandem can run with, together with those that have the same remedy. */

@@ -7,7 +7,7 @@ const METHOD = '2';
 const LOCAL_KEYS = [
   /^(?:web|log|process|reload|storage|console)$/u,
   /^rollup\.alerting\.external_url$/u,
-  // Tandem derives this key from the retention. Hashing it would make an older instance seem to be configured otherwise.
+  // Releases differ in this key's default. Hashing it would make an older instance seem to be configured otherwise.
   /^stream\.keep_backlog$/u,
   // Instances that see each other's reports use the same Kafka, however they reach it.
   /^stream\.kafka\.(?:brokers|client_id|client_rack|tls|sasl)$/u,

@@ -1,5 +1,6 @@
 import { NO_LOGGER, throttleLogger } from '@tandem/runtime/telemetry';
 
+import type { TopicPartition } from '../assignment.ts';
 import { LogError } from '../log-error.ts';
 import type {
   CommittedProgress,
@@ -22,6 +23,7 @@ import { type KafkaClientOptions, openCluster } from './cluster/open-cluster.ts'
 import type { GroupContext } from './group/claim-runner.ts';
 import { GroupMembership } from './group/group-membership.ts';
 import { storedPosition } from './group/kept-position.ts';
+import { listReaderships, type Readership } from './group/list-groups.ts';
 import { olderMembers } from './group/older-members.ts';
 import { progressAt } from './group/offset-metadata.ts';
 import { SessionTimeout } from './group/session-timeout.ts';
@@ -32,7 +34,9 @@ import { APPEND_TIME, TIMESTAMP_TYPE } from './topics/configuration.ts';
 import { Seals } from './topics/seal.ts';
 import { type Alteration, KafkaTopicAdmin } from './topics/topic-admin.ts';
 import type { KafkaSasl, SocketFactory } from './wire/connection.ts';
+import { deleteRecordsBefore } from './wire/delete-records.ts';
 import { asLogError } from './wire/errors.ts';
+import { type BrokerDisk, describeDisks } from './wire/log-dirs.ts';
 
 const DEFAULT_TIMEOUT_MS = 10_000;
 const DEFAULT_QUEUED_BYTES = 64 * 1_048_576;
@@ -243,6 +247,35 @@ export class KafkaLog implements Log {
    */
   olderMembers(group: string): Promise<readonly string[] | undefined> {
     return this.#query(`describe group "${group}"`, () => olderMembers(this.#cluster, group));
+  }
+
+  /** Lists the topics that each group with this prefix reads or has read. */
+  readerships(prefix: string): Promise<readonly Readership[]> {
+    return this.#query('list the groups', () => listReaderships(this.#cluster, prefix));
+  }
+
+  /** @throws {LogError} `misconfigured` without the right `Delete` on the topic, or if the brokers cannot do it */
+  deleteBefore(position: Position): Promise<void> {
+    const { topic, partition } = position;
+    return this.#query(`delete delivered records of "${topic}"`, async () => {
+      try {
+        const leader = await this.#cluster.leader(topic, partition);
+        await deleteRecordsBefore(await this.#cluster.connection(leader, 'control'), position);
+      } catch (error) {
+        this.#cluster.forgetTopic(topic);
+        throw error;
+      }
+    });
+  }
+
+  /** Returns what these partitions take and what is free on each disk, as far as the brokers tell. */
+  disks(partitions: readonly TopicPartition[]): Promise<readonly BrokerDisk[]> {
+    return this.#query('describe the brokers’ disks', async () => {
+      const nodeIds = await this.#cluster.liveBrokers();
+      const describe = async (nodeId: number): Promise<readonly BrokerDisk[]> =>
+        describeDisks(await this.#cluster.connection(nodeId, 'control'), partitions);
+      return (await Promise.all(nodeIds.map(describe))).flat();
+    });
   }
 
   async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {

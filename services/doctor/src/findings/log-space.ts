@@ -7,6 +7,7 @@ import { firstFew } from '@tandem/admin/text/words';
 import type { Finding } from '@tandem/api/common';
 import { formatBytes, formatSeconds } from '@tandem/api/format';
 import type { Facts } from '@tandem/api/system';
+import { backlogMsOnKafka } from '@tandem/log';
 import type { Damage, LogUsage } from '@tandem/log/embedded';
 
 import type { DoctorConfig } from '../config.ts';
@@ -75,8 +76,9 @@ export function logLasting(
   const lagSeconds = worst('tandem_forward_lag_seconds');
   const usedShare = stream.samples_retention_size === undefined ? 0 : worst('tandem_forward_retention_used_ratio');
   const isKeptLonger = stream.driver === 'embedded' && stream.keep_backlog === true;
+  const backlogMs = stream.driver === 'kafka' ? backlogMsOnKafka(stream) : stream.samples_retention_time;
   const seconds = Math.min(
-    isKeptLonger ? Infinity : stream.samples_retention_time / 1000 - lagSeconds,
+    isKeptLonger ? Infinity : backlogMs / 1000 - lagSeconds,
     usedShare === 0 ? Infinity : lagSeconds / usedShare - lagSeconds,
     largest(figuresOf(instances, 'tandem_log_bridgeable_outage_seconds')) ?? Infinity,
   );

@@ -115,6 +115,16 @@ const ROWS: readonly Row[] = [
     link: '#/system',
   },
   {
+    metrics: ['tandem_log_trim_refused'],
+    when: ({ value }) => value > 0,
+    health: 'failing',
+    problem: (list) =>
+      `Tandem may not delete delivered samples from ${list('topic')}, so they fill the brokers’ disks.`,
+    remedy:
+      'Grant the right Delete on these topics. If the brokers cannot delete records, set stream.keep_backlog: false, and run "tandem topics apply --shorten".',
+    link: '#/system',
+  },
+  {
     metrics: ['tandem_forward_retention_used_ratio'],
     when: (series, facts) => series.value >= NEAR_RETENTION && !hasLost(series, facts),
     health: 'failing',

@@ -7,8 +7,7 @@ import type { MetricName } from '../reported-metrics.ts';
 import { type Facts, grew, listed, seriesOf } from './facts.ts';
 import { failing, warning } from './finding.ts';
 
-export const RAISE_RETENTION =
-  'stream.samples_retention_time or stream.samples_retention_size (or the embedded log’s space, if that is short)';
+export const RAISE_RETENTION = 'the log’s disk space, and storage.max_size or stream.samples_retention_size if set';
 
 export const CHECK_DAMAGE = 'Compare the offsets in Tandem’s log with the damage that "tandem log verify" lists.';
 

@@ -3,6 +3,7 @@ import { describeDifferences, describeMismatches, formatValue } from '@tandem/ad
 import type { Finding } from '@tandem/api/common';
 import type { Store } from '@tandem/api/system';
 import {
+  backlogMsOnKafka,
   type Log,
   LogError,
   physicalTopicName,
@@ -83,13 +84,13 @@ function mismatchFinding({ driver }: DoctorConfig['stream'], mismatches: readonl
 
 /** @param differences those of `samples` */
 function describeRetention(stream: DoctorConfig['stream'], differences: readonly TopicDifference[]): string {
-  const configured = new Map([
-    [RETENTION_TIME, stream.samples_retention_time],
-    [RETENTION_SIZE, stream.samples_retention_size ?? UNLIMITED],
-  ]);
-  const limits = [...configured].flatMap(([name, value]) => {
-    const actual = differences.find(({ setting }) => setting === name)?.actual ?? String(value);
-    return Number(actual) < 0 ? [] : [formatValue(name, actual)];
-  });
-  return limits.length === 0 ? 'unlimited' : limits.join(' or ');
+  const actualOf = (name: string, configured: number): number =>
+    Number(differences.find(({ setting }) => setting === name)?.actual ?? configured);
+  const { driver, samples_retention_time: retentionMs, samples_retention_size: retentionBytes = UNLIMITED } = stream;
+  const timeMs = actualOf(RETENTION_TIME, driver === 'kafka' ? backlogMsOnKafka(stream) : retentionMs);
+  const bytes = actualOf(RETENTION_SIZE, retentionBytes);
+  const time = formatValue(RETENTION_TIME, String(timeMs));
+  const isTrimmed = driver === 'kafka' && stream.keep_backlog !== false && (timeMs < 0 || timeMs > retentionMs);
+  const byTime = isTrimmed ? `${formatValue(RETENTION_TIME, String(retentionMs))} (${time} if undelivered)` : time;
+  return bytes < 0 ? byTime : `${byTime} or ${formatValue(RETENTION_SIZE, String(bytes))}`;
 }

@@ -7,6 +7,7 @@ import { isInherited } from '@tandem/admin/log/storage-folder';
 import { registryPlace } from '@tandem/admin/log/target-registry';
 import { formatBytes, formatSeconds } from '@tandem/api/format';
 import {
+  backlogMsOnKafka,
   LayoutMap,
   type LogLayout,
   type LogRecord,
@@ -136,7 +137,7 @@ class Move {
       for (let partition = await log.partitions(topic); partition-- > 0;) {
         const { oldestMs = Infinity } = await partitionLag(log, consumer, { topic, partition });
         const ageMs = Date.now() - oldestMs;
-        if (ageMs < oldConfig.stream.samples_retention_time) continue;
+        if (ageMs < backlogMsOnKafka(oldConfig.stream)) continue;
         throw this.#refusal(
           `${name} has yet to read records that are ${formatSeconds(ageMs / 1000)} old, which Kafka would delete; raise stream.samples_retention_time`,
         );

@@ -115,11 +115,12 @@ async function lossesBy(
 }
 
 /** Returns the limits that the changes bring into force. */
-function newLimits({ retentionMs, retentionBytes }: TopicSettings, changes: readonly Change[]): Limits {
+function newLimits(settings: TopicSettings, changes: readonly Change[]): Limits {
+  const { retentionMs, backlogMs = retentionMs, retentionBytes } = settings;
   const isNew = (limit: string): boolean =>
     changes.some((change) => change.setting === limit || startsDeleting(change));
   return defined({
-    retentionMs: isNew(RETENTION_TIME) ? retentionMs : undefined,
+    retentionMs: isNew(RETENTION_TIME) ? backlogMs : undefined,
     retentionBytes: isNew(RETENTION_SIZE) ? retentionBytes : undefined,
   });
 }

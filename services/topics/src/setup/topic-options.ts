@@ -1,5 +1,5 @@
 import { defined } from '@tandem/admin/defined';
-import type { TopicOptions } from '@tandem/log';
+import { backlogMsOnKafka, type TopicOptions } from '@tandem/log';
 import { hasAnyRules } from '@tandem/rule-sources';
 
 import type { ConsumerKeys, LogKeys } from '../config.ts';
@@ -14,6 +14,7 @@ export function topicOptions({
     replicationFactor: stream.kafka.replication_factor,
     samplesRetentionMs: stream.samples_retention_time,
     samplesRetentionBytes: stream.samples_retention_size,
+    samplesBacklogMs: stream.driver === 'kafka' ? backlogMsOnKafka(stream) : undefined,
     hasRuleSets: rollup !== undefined && hasAnyRules(rollup) ? true : undefined,
   });
 }

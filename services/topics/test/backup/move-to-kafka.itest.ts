@@ -118,7 +118,8 @@ describeWith('an embedded log that has lost its oldest records and has grown', (
     async () => {
       await expect(move(configWith(3))).rejects.toThrow('stream.partitions is 3, but its log has 4');
       const config = configWith();
-      await expect(move({ ...config, stream: { ...config.stream, samples_retention_time: 0 } })).rejects.toThrow(
+      const stream = { ...config.stream, samples_retention_time: 0, keep_backlog: false };
+      await expect(move({ ...config, stream })).rejects.toThrow(
         /forward to store has yet to read records .* raise stream.samples_retention_time/u,
       );
     },

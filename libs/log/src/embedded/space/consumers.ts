@@ -17,6 +17,8 @@ export interface Need {
   readonly keepsLast?: boolean;
   /** Those of the groups that lose their oldest records before the log refuses new ones. */
   readonly yielding?: readonly string[];
+  /** Whether the log refuses new records rather than remove undelivered ones that are past their retention time. */
+  readonly keepsExpired?: boolean;
   /** What to call a group in messages, where that is not its name. */
   readonly shownAs?: ReadonlyMap<string, string>;
 }
@@ -49,6 +51,7 @@ export interface Delivery {
   readonly heldFrom: number | undefined;
   readonly keepMs: number;
   readonly keepsLast?: boolean | undefined;
+  readonly keepsExpired?: boolean | undefined;
   /** The groups that have not reached the end, with their offsets and what messages call them. */
   readonly behind: readonly { readonly group: string; readonly shownAs: string; readonly position: number }[];
   /** The groups that once read the partition and no longer hold its records, with their committed offsets. */
@@ -72,7 +75,7 @@ export function deliveries(contents: Contents, needs: Needs | undefined): Delive
     const share = (): number =>
       places.reduce((sum, { partition, start }) => sum + partition.bytesFrom(start), 0) / Math.max(1, allBytes);
     const need = topic.policy === 'delete' ? needs?.(topic.name, known, share(), progressOf) : undefined;
-    const { groups = [], keepMs = 0, keepsLast, yielding = [], shownAs } = need ?? {};
+    const { groups = [], keepMs = 0, keepsLast, keepsExpired, yielding = [], shownAs } = need ?? {};
     const unneeded = known.filter(({ group }) => !groups.includes(group));
     return places.map(({ source, partition, start }): Delivery => {
       const committedBy = (group: string): number | undefined =>
@@ -93,7 +96,7 @@ export function deliveries(contents: Contents, needs: Needs | undefined): Delive
         const position = committedBy(group);
         return position === undefined ? [] : [{ group, position }];
       });
-      return { topic, partition, start, delivered, heldFrom, keepMs, keepsLast, behind, retired };
+      return { topic, partition, start, delivered, heldFrom, keepMs, keepsLast, keepsExpired, behind, retired };
     });
   });
 }

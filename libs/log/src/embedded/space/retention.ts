@@ -106,8 +106,8 @@ interface Candidate extends Delivery {
  * Returns new start offsets that free space. The log deletes records in this order, each kind from its oldest segment on:
  *
  * 1. Records that all consumers have read, and that no restart would read again.
- * 2. Records that are older than the retention time.
- * 3. With `storage.when_full: drop-oldest`, records that only a lagging store still needs.
+ * 2. Records that are older than the retention time, but with `keepsExpired` only delivered ones.
+ * 3. Records that only the `yielding` consumers still need.
  * 4. Records that all consumers have read, but that a restart would read again.
  *
  * @param wanted `bytes` to free in all, and how many of them must go even if they are younger than their `keepMs`
@@ -149,7 +149,9 @@ export function earlyStarts(
   const unneededBytes = free(wanted.bytes, ({ delivered, neededFromMs }, lastMs) =>
     lastMs > neededFromMs ? 0 : delivered,
   );
-  free(wanted.bytes, ({ partition }) => expired.get(partition.key) ?? 0);
+  free(wanted.bytes, ({ partition, delivered, keepsExpired }) =>
+    Math.min(expired.get(partition.key) ?? 0, keepsExpired === true ? delivered : Infinity),
+  );
   const yieldedGoal = Math.min(wanted.bytes, freedBytes + excessBytes(contents, partitions, starts));
   free(yieldedGoal, ({ delivered, heldFrom = 0 }) => (heldFrom > delivered ? heldFrom : 0));
   const neededBytes = freedBytes < wanted.urgentBytes ? free(wanted.bytes, ({ delivered }) => delivered) : 0;

@@ -21,7 +21,10 @@ const INTERVAL_MS = 15_000;
 /** A partition's next owner waits for the last copy. */
 const LAST_COPY_MS = 1000;
 
-const keptIn = (fields: OffsetFetchFields): OffsetFetchFields => ({ ...fields, group: `${fields.group}:kept` });
+/** The second group has the name of the first, and this. */
+export const KEPT_SUFFIX = ':kept';
+
+const keptIn = (fields: OffsetFetchFields): OffsetFetchFields => ({ ...fields, group: fields.group + KEPT_SUFFIX });
 
 /** Returns a group's committed offset, or else its copy. It does not retry. */
 export async function storedPosition(

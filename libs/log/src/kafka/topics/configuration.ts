@@ -48,11 +48,12 @@ const COMPACTED = {
 } as const;
 
 /** Only closed segments are deleted, so a partition rolls several times before it reaches either limit. */
-function retention({ retentionMs = UNLIMITED, retentionBytes = UNLIMITED }: TopicSettings): Record<string, string> {
+function retention(settings: TopicSettings): Record<string, string> {
+  const { retentionMs = UNLIMITED, backlogMs = retentionMs, retentionBytes = UNLIMITED } = settings;
   const segmentMs = retentionMs < 0 ? 7 * DAY_MS : Math.min(7 * DAY_MS, Math.max(10 * MINUTE_MS, retentionMs / 6));
   const segmentBytes = retentionBytes < 0 ? 256 * MIB : Math.min(256 * MIB, Math.max(16 * MIB, retentionBytes / 4));
   return {
-    [RETENTION_TIME]: String(retentionMs),
+    [RETENTION_TIME]: String(backlogMs),
     [RETENTION_SIZE]: String(retentionBytes),
     'segment.bytes': String(Math.round(segmentBytes)),
     'segment.ms': String(Math.round(segmentMs)),

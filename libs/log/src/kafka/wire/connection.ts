@@ -62,6 +62,8 @@ export interface EncodedRequest {
     | 'Metadata'
     | 'ListOffsets'
     | 'InitProducerId'
+    | 'DeleteRecords'
+    | 'DescribeLogDirs'
     | 'IncrementalAlterConfigs';
   readonly version: number;
   /** Whether this version has tagged fields. */
@@ -186,6 +188,11 @@ export class BrokerConnection {
   /** The newest version of a request that both sides know. */
   version(name: EncodedRequest['name'], maxVersion: number): number {
     return Math.min(maxVersion, this.#versions[apiKey(name)]?.maxVersion ?? maxVersion);
+  }
+
+  /** Whether the broker knows a request in this version or a newer one. */
+  knows(name: EncodedRequest['name'], version: number): boolean {
+    return (this.#versions[apiKey(name)]?.maxVersion ?? -1) >= version;
   }
 
   /** Whether requests may still be sent. */

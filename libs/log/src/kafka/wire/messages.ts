@@ -64,6 +64,15 @@ export interface Exchanges {
       }[];
     };
   };
+  readonly ListGroups: {
+    readonly fields: object;
+    readonly response: { readonly errorCode: number; readonly groups: readonly { readonly groupId: string }[] };
+  };
+  readonly OffsetFetch: {
+    /** No topics stand for all that the group has committed to. */
+    readonly fields: { readonly groupId: string; readonly topics: readonly [] };
+    readonly response: { readonly errorCode: number; readonly responses: readonly { readonly topic: string }[] };
+  };
   readonly LeaveGroup: {
     readonly fields: { readonly groupId: string; readonly memberId: string };
     readonly response: { readonly errorCode: number };

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tempDir, type TempDir, until } from '@tandem/testing';
 
-import { type EmbeddedLog, type EmbeddedLogOptions, openEmbeddedLog } from '../../../src/embedded/index.ts';
+import { type EmbeddedLog, type EmbeddedLogOptions, type Need, openEmbeddedLog } from '../../../src/embedded/index.ts';
 import { claimSamples, folderBytes, readBack, sample, SAMPLES, state, STATE } from '../support.ts';
 
 const MIB = 1_048_576;
@@ -175,6 +175,19 @@ test('a backlog outlasts its retention while there is room, and then goes before
   expect(start).toBeGreaterThan(0);
   expect(start).toBeLessThanOrEqual(12);
   expect(fullness).toEqual([]);
+});
+
+test('with keepsExpired, an append is refused before a backlog goes that has outlasted its retention', async () => {
+  const needs = (): Need => ({ groups: ['store'], keepMs: 0, keepsExpired: true });
+  await open({ housekeepingMs: 1, keepsBacklog: () => true, needs });
+  await log.createTopics([{ ...SAMPLES, retentionMs: 10_000 }]);
+  for (let i = 0; i < 12; i++) await appendOne();
+  nowMs += 20_000;
+  const fill = async (): Promise<void> => {
+    for (let i = 0; i < MAX_BYTES / RECORD_BYTES; i++) await appendOne();
+  };
+  await expect(fill()).rejects.toMatchObject({ reason: 'full' });
+  expect((await log.bounds(SAMPLES.name, 0)).start).toBe(0);
 });
 
 test('a consumer that yields loses its oldest records, and one that keeps up loses none', async () => {

@@ -2,6 +2,7 @@ import type { LogUsage } from '@tandem/log/embedded';
 import type { Trouble } from '@tandem/notifier';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
+import { type WhenFull, whenFull } from '../../setup/config/when-full.ts';
 import { backlogShare, laggingConsumers } from '../../setup/log/space.ts';
 
 /** At half of its room, a backlog can grow for as long again. The gap keeps one that hovers there from paging twice. */
@@ -12,17 +13,25 @@ const STILL_FULL_MS = 60_000;
 const CATCH_UP_MS = 60_000;
 const REFUSING = 'Senders get 503, so no store gets new samples and no rule sees them.';
 const REMEDY = 'Bring it back or remove it from the configuration, or enlarge the volume or storage.max_size.';
+const OUTCOMES: Readonly<Record<WhenFull, string>> = {
+  'drop-oldest': 'When space is short, a store that is behind loses its oldest samples.',
+  refuse:
+    'When space is short, samples past their retention time are lost. If that is not enough, senders are refused and rules stop.',
+  'keep-all': 'When the log is full, senders are refused, and keep their samples for as long as they can.',
+};
+
+type TroubleConfig = Pick<TandemConfig, 'storage' | 'stream' | 'rollup' | 'forward'>;
 
 /** Decides when the embedded log pages. Forward's process knows the consumers best, and ingest's is the one that refuses. */
 export class LogTroubles {
-  readonly #config: Pick<TandemConfig, 'storage' | 'stream'>;
+  readonly #config: TroubleConfig;
   readonly #services: readonly string[];
   #isFilling = false;
   /** Since when each consumer has been among those that fill the log. */
   #laggingSinceMs = new Map<string, number>();
   #full: { readonly atMs: number; readonly troubles: readonly Trouble[] } | undefined;
 
-  constructor(config: Pick<TandemConfig, 'storage' | 'stream'>, services: readonly string[]) {
+  constructor(config: TroubleConfig, services: readonly string[]) {
     this.#config = config;
     this.#services = services;
   }
@@ -51,10 +60,7 @@ export class LogTroubles {
   }
 
   #ofBacklog(consumer: string): Trouble {
-    const outcome =
-      this.#config.storage.when_full === 'drop-oldest'
-        ? 'When space is short, a store that is behind loses its oldest samples.'
-        : 'When space is short, samples past their retention time are lost. If that is not enough, senders are refused and rules stop.';
+    const outcome = OUTCOMES[whenFull(this.#config)];
     return {
       labels: { alertname: 'TandemLogFilling', severity: 'critical', consumer },
       annotations: {

@@ -2,11 +2,12 @@ import { type DedupSettings, dedupSettings as settingsOfDedup, labelsOfTenants }
 import { type ForwardSettings, targetSettings } from '@tandem/forward';
 import { type IngestSettings, limitSettings, type TenantSettings } from '@tandem/ingest';
 import { rolesOf } from '@tandem/prometheus/series';
-import { topicName } from '@tandem/log';
+import { backlogMsOnKafka, topicName } from '@tandem/log';
 import { MAX_BODY_BYTES, MAX_RECORD_BYTES } from '@tandem/records';
 import { forwardsRollups } from '@tandem/rollup/setup';
 
 import type { TandemConfig } from './schema.ts';
+import { whenFull } from './when-full.ts';
 import { clusterLabelsOf } from '@tandem/rule-sources';
 
 export function ingestSettings(config: TandemConfig): IngestSettings {
@@ -54,16 +55,20 @@ export function forwardSettings(config: TandemConfig, withRollups = forwardsRoll
       },
       clusters: clusterLabelsOf(config.dedup),
     },
-    retention: {
-      timeMs: stream.samples_retention_time,
-      bytes: stream.samples_retention_size,
-      keepsBacklog: stream.driver === 'embedded' && stream.keep_backlog,
-      dropsOldest: stream.driver === 'embedded' && config.storage.when_full === 'drop-oldest',
-    },
+    retention: retentionOf(config),
     commitIntervalMs: forward.commit_interval,
     maxRecordBytes: MAX_RECORD_BYTES,
     maxDecodedBytes: ingest.max_decoded_size,
   };
+}
+
+function retentionOf(config: TandemConfig): ForwardSettings['retention'] {
+  const { stream } = config;
+  const limits = { timeMs: stream.samples_retention_time, bytes: stream.samples_retention_size };
+  if (stream.driver === 'kafka') return { ...limits, backlogMs: backlogMsOnKafka(stream) };
+  const policy = whenFull(config);
+  const backlogMs = stream.keep_backlog && policy === 'keep-all' ? Infinity : limits.timeMs;
+  return { ...limits, backlogMs, keepsBacklog: stream.keep_backlog, dropsOldest: policy === 'drop-oldest' };
 }
 
 export function dedupSettings(config: TandemConfig): DedupSettings {

@@ -1,5 +1,5 @@
 import { MAX_SHARDS } from '@tandem/prometheus/series';
-import { derived, duration, section, size, unlisted } from '@tandem/runtime/config';
+import { derived, duration, section, size } from '@tandem/runtime/config';
 import { brokerList, saslSection, tlsSection } from '@tandem/runtime/connection-config';
 import { z } from 'zod';
 
@@ -99,20 +99,15 @@ export const streamSection = section({
       'How new samples are stored in the log. `compact` takes about a quarter of the bytes of remote write 1.0 for more CPU, and only Tandem can read it. Ingest writes it once every instance can read it.',
     ),
   samples_retention_time: derived(duration({ min: '10m' }), '6h').describe(
-    'Retention time of the topics that hold samples. If no retention is set, the embedded log keeps undelivered samples longer, until space is short. On Kafka, `tandem topics apply` changes it.',
+    'Time for which delivered samples stay in the log. Undelivered ones stay until there is no room, and on Kafka for at most 28 days or this time.',
   ),
-  keep_backlog: unlisted(
-    z
-      .boolean()
-      .optional()
-      .describe(
-        'Whether the embedded log keeps undelivered samples beyond their retention time. By default it does if no retention is set.',
-      ),
+  keep_backlog: derived(z.boolean(), 'true').describe(
+    'Set it to false to let undelivered samples expire after the retention time too, as on a Kafka where Tandem may not delete records. On Kafka, `tandem topics apply` changes it.',
   ),
   samples_retention_size: size({ min: '1MiB' })
     .optional()
     .describe(
-      'Size per partition above which the oldest samples are deleted. By default there is no size limit. On Kafka, `tandem topics apply` changes it.',
+      'Size per partition above which the oldest samples are deleted, even undelivered ones. By default there is no size limit. On Kafka, `tandem topics apply` changes it.',
     ),
   windows_retention_size: size({ min: '1MiB' })
     .optional()
@@ -133,5 +128,5 @@ export const streamSection = section({
     encoding,
     samples_retention_time: timeMs ?? 6 * 3_600_000,
     ...rest,
-    keep_backlog: rest.keep_backlog ?? (timeMs === undefined && rest.samples_retention_size === undefined),
+    keep_backlog: rest.keep_backlog ?? true,
   }));

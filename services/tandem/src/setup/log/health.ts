@@ -55,6 +55,11 @@ export const LOG_METRICS = {
     name: 'tandem_log_harmful_topic_settings',
     help: 'Settings of Kafka’s topics that Tandem cannot run with, or that keep less than configured. They are checked every five minutes.',
   }),
+  untrimmed: gauge({
+    name: 'tandem_log_trim_refused',
+    help: '1 for each topic on Kafka from which this process may not delete delivered samples, so that they pile up.',
+    labels: ['topic'],
+  }),
   diskFull: gauge({
     name: 'tandem_log_disk_full',
     help: '1 while the embedded log refuses samples for lack of space, by storage.path. It is absent until that first happens.',
@@ -133,6 +138,11 @@ export class LogHealth {
 
   reportHarmfulSettings(count: number): void {
     this.#metrics.harmfulSettings.set(count);
+  }
+
+  reportUntrimmed(topics: readonly string[]): void {
+    this.#metrics.untrimmed.reset();
+    for (const topic of topics) this.#metrics.untrimmed.set({ topic }, 1);
   }
 
   /** Publishes the size and the damage of the embedded log from now on. */

@@ -1,4 +1,4 @@
-// Tells the embedded log who still needs which records, so that it can free the others when space is short.
+// Says who still needs which records. The embedded log and the trimming of Kafka's topics remove the others.
 import { seamWindowOf } from '@tandem/dedup/config';
 import {
   aggregatorGroup,
@@ -15,6 +15,7 @@ import { isAlerting } from '@tandem/rule-sources/config';
 
 import type { TandemConfig } from '../config/schema.ts';
 import { dedupSettings } from '../config/service-settings.ts';
+import { whenFull } from '../config/when-full.ts';
 import { HISTORY_MS } from './space.ts';
 
 /** What a process knows about the readers of the log. A reload changes it. */
@@ -61,10 +62,17 @@ export function needsOf(readers: Readers): Needs {
     const targets = [...shownAs.keys()];
     const rollup = (group: string): string[] => (hasRollups(config) ? [prefix + group] : []);
     const rulesMs = readers.rulesLookbackMs?.() ?? (hasRollups(config) ? config.rollup.max_window + MARGIN_MS : 0);
+    const stores = new Set([...targets, ...running.filter(isStore)]);
+    const isShared = stores.size > 1 || running.includes(`${prefix}rollup`);
+    const policy = whenFull({ ...config, storage: initial.storage }, isShared);
+    // A replay only repeats what was delivered, so it yields even to the only store.
+    const yields = (group: string): boolean =>
+      isReplay(group) ? policy !== 'refuse' : isStore(group) && policy === 'drop-oldest';
     // A layout ends only after its consumers have caught up, and they never commit to its topics again.
     const held = (groups: readonly string[], keepMs: number): Need => ({
       groups: Number(version) < readers.layoutVersion ? [] : [...new Set(groups)],
-      yielding: initial.storage.when_full === 'drop-oldest' ? groups.filter(sendsToStore) : [],
+      yielding: [...new Set(groups)].filter(yields),
+      keepsExpired: policy === 'keep-all',
       keepMs,
       shownAs,
     });
@@ -118,8 +126,8 @@ export function needsOf(readers: Readers): Needs {
     }
   };
 
-  function sendsToStore(group: string): boolean {
-    return group.startsWith(targetGroup(prefix, '')) || isReplay(group);
+  function isStore(group: string): boolean {
+    return group.startsWith(targetGroup(prefix, ''));
   }
 
   function isReplay(group: string): boolean {

@@ -77,12 +77,15 @@ export function awaitedConsumers(usage: LogUsage, prefix: string): string {
 /** Names the consumers of the largest backlog, however small that is. */
 export function laggingConsumers({ topics }: LogUsage, prefix: string): readonly string[] {
   const [largest] = topics.toSorted((a, b) => b.undeliveredBytes - a.undeliveredBytes);
-  const nameOf = (group: string): string =>
-    group
-      .slice(prefix.length)
-      .replace(/^forward\./u, 'forward to ')
-      .replace(/^forward-replay\.(.*)\.\w+$/u, 'a replay to $1');
-  return largest?.waitsFor.map(nameOf).sort() ?? [];
+  return largest?.waitsFor.map((group) => consumerName(group, prefix)).sort() ?? [];
+}
+
+/** Says in words whose group this is, as in `forward to mimir`. */
+export function consumerName(group: string, prefix: string): string {
+  return group
+    .slice(prefix.length)
+    .replace(/^forward\./u, 'forward to ')
+    .replace(/^forward-replay\.(.*)\.\w+$/u, 'a replay to $1');
 }
 
 /**

@@ -92,17 +92,39 @@ test.each<[string, string, Situation, number]>([
   expect(needs(topic, situation)?.keepMs).toBe(minutes * MINUTE_MS);
 });
 
-test('only stores yield, and only if the oldest samples may be dropped', () => {
-  const dropping = `${STORE}${RULES}storage: { when_full: drop-oldest }`;
-  expect(needs('deduped', { config: STORE + RULES })?.yielding).toEqual([]);
-  expect(needs('deduped', { config: dropping })?.yielding).toEqual(['tandem.forward.store']);
-  expect(needs('samples', { config: dropping })?.yielding).toEqual([]);
+const TWO_STORES = STORE.replace('}]', '}, { name: b, url: "http://127.0.0.1:2/write" }]');
+const whenFull = (value: string): string => `storage: { when_full: ${value} }`;
+
+// prettier-ignore
+test.each<[string, string, Situation, readonly string[]]>([
+  ['a store yields to rules', 'deduped', { config: STORE + RULES }, ['forward.store']],
+  ['and to federation', 'deduped', { config: STORE + FEDERATE }, ['forward.store']],
+  ['and to another store', 'deduped', { config: TWO_STORES }, ['forward.store', 'forward.b']],
+  ['and to one that a reload adds', 'deduped', { reloaded: TWO_STORES }, ['forward.store', 'forward.b']],
+  ['and to that of another process', 'deduped', { running: ['forward.b'] }, ['forward.store', 'forward.b']],
+  ['and to the rules of another process', 'deduped', { running: ['rollup'] }, ['forward.store']],
+  ['the only store does not yield, so that senders retry', 'deduped', { running: ['forward.store'] }, []],
+  ['not even to its replay', 'deduped', { running: ['forward-replay.store.1'] }, ['forward-replay.store.1']],
+  ['it does with drop-oldest', 'deduped', { config: STORE + whenFull('drop-oldest') }, ['forward.store']],
+  ['no store does with refuse', 'deduped', { config: TWO_STORES + RULES + whenFull('refuse') }, []],
+  ['dedup never does', 'samples', { config: STORE + RULES }, []],
+])('in a full log %s', (_name, topic, situation, groups) => {
+  expect(needs(topic, situation)?.yielding).toEqual(groups.map((group) => `tandem.${group}`));
+});
+
+test.each([
+  ['the only store keeps', STORE, true],
+  ['a store beside rules loses', STORE + RULES, false],
+  ['with refuse, a store loses', STORE + whenFull('refuse'), false],
+])('in a full log %s a backlog that is older than the retention time', (_name, config, isKept) => {
+  for (const topic of ['samples', 'deduped']) expect(needs(topic, { config })?.keepsExpired).toBe(isKept);
 });
 
 test.each([
   ['{}', true],
-  ['{ samples_retention_time: 6h }', false],
-  ['{ samples_retention_size: 1GiB }', false],
+  ['{ samples_retention_time: 6h }', true],
+  ['{ samples_retention_size: 1GiB }', true],
+  ['{ keep_backlog: false }', false],
 ])('with the stream %s, a backlog outlasts six hours: %s', (stream, isKept) => {
   expect(configFromText(`stream: ${stream}`).stream).toMatchObject({
     samples_retention_time: 360 * MINUTE_MS,
