@@ -3,7 +3,6 @@ import type { Logger, Metrics } from '@tandem/runtime/telemetry';
 import { withTimeout } from '@tandem/runtime/time';
 
 import type { Target } from './config/target.ts';
-import { refuseHiddenRename } from './identity/match-targets.ts';
 import { Registrar, RENEW_MS } from './identity/registrar.ts';
 import { FORWARD_METRICS } from './metrics.ts';
 import { RunningTarget } from './running-target.ts';
@@ -17,6 +16,8 @@ export interface ForwardOptions extends Pick<TargetForwarderOptions, 'groups' | 
   readonly metrics: Metrics;
   /** Sent as `User-Agent`. */
   readonly userAgent: string;
+  /** When the process began, Unix ms. A store that this start adds gets what the process has logged since then. */
+  readonly startedAtMs?: number;
   /** Wall clock, Unix ms. */
   readonly now: () => number;
 }
@@ -28,7 +29,7 @@ export interface ForwardService {
   /**
    * Replaces the targets in the background. Those named in `unchanged` keep running.
    *
-   * @throws Error without changing anything, if a target's settings are unusable or a rename is ambiguous
+   * @throws Error without changing anything, if a target's settings are unusable
    */
   reload(targets: readonly Target[], unchanged: ReadonlySet<string>): void;
   stop(): Promise<void>;
@@ -75,10 +76,9 @@ export function createForward(options: ForwardOptions): ForwardService {
     );
   }
 
-  function startInBackground(): void {
+  function startInBackground(configuredAtMs: number): void {
     const targets = running;
-    const nowMs = now();
-    registering = registering.then(() => startEventually(targets, nowMs));
+    registering = registering.then(() => startEventually(targets, configuredAtMs));
   }
 
   options.metrics.beforeRead(() => {
@@ -88,7 +88,7 @@ export function createForward(options: ForwardOptions): ForwardService {
     name: 'forward',
     start() {
       isStarted = true;
-      startInBackground();
+      startInBackground(options.startedAtMs ?? now());
       const task = { name: 'register stores', problem: 'cannot renew the registry of stores', signal };
       void supervisor.repeat(task, { intervalMs: RENEW_MS }, () => {
         registering = registering.then(() => (signal.aborted ? undefined : registrar.renew()));
@@ -99,10 +99,6 @@ export function createForward(options: ForwardOptions): ForwardService {
     reload(targets, unchanged) {
       if (signal.aborted) return;
       const before = running;
-      refuseHiddenRename(
-        Array.from(before.values(), ({ target }) => target),
-        targets,
-      );
       const kept = (name: string): RunningTarget | undefined => (unchanged.has(name) ? before.get(name) : undefined);
       running = new Map(targets.map((target) => [target.name, kept(target.name) ?? create(target)]));
       if (!isStarted) return;
@@ -114,7 +110,7 @@ export function createForward(options: ForwardOptions): ForwardService {
         if (before.get(name) !== target)
           logger.info({ target: name }, before.has(name) ? 'store changed' : 'store added');
       }
-      startInBackground();
+      startInBackground(now());
     },
     async stop() {
       stopping.abort();

@@ -86,8 +86,7 @@ export class PartitionForwarder {
     this.#readUpTo = claim.position;
     this.#committed = claim.position;
     this.#committedProgress = claim.progress;
-    const leftOutOfV1 = target.sendNativeHistograms ? LEFT_OUT.customBuckets : LEFT_OUT.all;
-    const leftOut = limits.protocol === 'v1' ? leftOutOfV1 : LEFT_OUT.none;
+    const leftOut = limits.protocol === 'v1' && !target.sendNativeHistograms ? LEFT_OUT.all : LEFT_OUT.none;
     this.#inherited = Progress.decode(claim.progress, claim.position, target.relabelingDigest, leftOut);
   }
 

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { Readable } from 'node:stream';
 
@@ -10,7 +11,7 @@ import { neverBack } from '@tandem/runtime/time';
 import type { AggregatesContext, AggregationSettings } from './aggregates/context.ts';
 import { TargetAggregates } from './aggregates/target-aggregates.ts';
 import type { Target } from './config/target.ts';
-import { isSent, mergedTenants } from './config/tenants.ts';
+import { isSent, needsLabel } from './config/tenants.ts';
 import { LagWatch, type PartitionLag, type Retention } from './lag-watch.ts';
 import { type LaneOptions, Lanes } from './lanes/lanes.ts';
 import type { Reporting } from './metrics.ts';
@@ -20,6 +21,7 @@ import { AgeClock } from './prepare/age-limit.ts';
 import { FamilyCache } from './prepare/family-cache.ts';
 import { Preparer } from './prepare/preparer.ts';
 import { GroupPositions, type PositionReader } from './queue/group-positions.ts';
+import { Negotiator } from './queue/negotiator.ts';
 import { Pace } from './queue/pace.ts';
 import { type BookSending, RateLimit, sendingSchedule } from './queue/rate-limit.ts';
 import { RoundGate } from './queue/round-gate.ts';
@@ -45,6 +47,8 @@ export interface ForwardSettings {
     readonly rollups?: string | undefined;
     readonly rejects: string;
   };
+  /** Its results need no label that names it. Without it, those of no tenant get one. */
+  readonly defaultTenant?: string;
   /** How the log gets to its brokers, if it is on Kafka. */
   readonly logAccess?: KafkaAccess | undefined;
   /** Without it, no target gets aggregates. */
@@ -83,9 +87,6 @@ export interface TargetForwarderOptions extends Omit<Reporting, 'target'>, Pick<
 /** Grace period for in-flight requests on shutdown, short enough to exit within 10 s. */
 const SHUTDOWN_GRACE_MS = 4000;
 
-/** Forward remembers at most this many tenants when it checks whether a target merges them. */
-const MAX_NOTED_TENANTS = 32;
-
 function logOfTarget(log: ForwardLog, aggregates: TargetAggregates): ForwardLog {
   return {
     read: (request) => aggregates.read(request),
@@ -96,6 +97,20 @@ function logOfTarget(log: ForwardLog, aggregates: TargetAggregates): ForwardLog 
     layoutStarts: (...at) => log.layoutStarts(...at),
     committed: (...at) => log.committed(...at),
     committedProgress: (...at) => log.committedProgress(...at),
+  };
+}
+
+/** Returns the target's settings for Tandem's own results, which must not become one series with another tenant's. */
+function forResults(target: Omit<Target, 'transport'>, defaultTenant: string | undefined): Omit<Target, 'transport'> {
+  if (defaultTenant === undefined) return target;
+  const { tenancy, relabelingOf, labellingOf, relabelingDigest } = target;
+  const { isInRequest, only = [], ids } = tenancy;
+  // The label changes the hashes by which progress names series.
+  const decisive = JSON.stringify([relabelingDigest, defaultTenant, isInRequest, [...only], [...ids]]);
+  return {
+    ...target,
+    relabelingOf: (tenant) => (needsLabel(tenancy, tenant, defaultTenant) ? labellingOf(tenant) : relabelingOf(tenant)),
+    relabelingDigest: hash('sha256', decisive).slice(0, 16),
   };
 }
 
@@ -123,7 +138,6 @@ export class TargetForwarder {
   readonly #abandon = new AbortController();
   readonly #running = new Set<Promise<void>>();
   readonly #observers = new Map<PartitionObserver, SetAside>();
-  readonly #tenants = new Set<string>();
   readonly #outage: TargetOutage;
   readonly #loss: RetentionLoss;
   readonly #aggregates: TargetAggregates | undefined;
@@ -138,9 +152,10 @@ export class TargetForwarder {
     const { routing } = options.target.tenancy;
     this.#partsOf = partsBy(options.target.tenancy, options.settings.maxDecodedBytes);
     this.#admission = routing && new Admission(routing, now);
+    const client = options.target.negotiates ? new Negotiator(options.sender, this.#limits, now) : options.sender;
     const send: WriteClient['send'] = (request) => {
       this.#admission?.used(request.tenant);
-      return options.sender.send(request);
+      return client.send(request);
     };
     const { aggregation } = options.settings;
     const aggregates =
@@ -291,17 +306,6 @@ export class TargetForwarder {
     }
   }
 
-  #noteTenant(tenant: string): void {
-    if (this.#tenants.has(tenant) || this.#tenants.size >= MAX_NOTED_TENANTS) return;
-    const { target, logger } = this.#options;
-    const merged = mergedTenants(target, this.#tenants.add(tenant));
-    if (merged?.tenants.includes(tenant) !== true) return;
-    logger.warn(
-      { target: target.name, tenants: merged.tenants.join(), remedy: merged.remedy },
-      'several tenants end up in one place, where their equal series become one',
-    );
-  }
-
   async #run(claim: Claim, selection: Selection, reader: Reader): Promise<void> {
     const { target, metrics, logger, now } = this.#options;
     const { name } = target;
@@ -327,9 +331,12 @@ export class TargetForwarder {
   }
 
   async #forward(lane: LaneOptions, partition: PartitionObserver, aside: SetAside): Promise<void> {
-    const { target, settings, sender } = this.#options;
+    const { settings, sender } = this.#options;
+    const hasResults = [settings.topics.rollups, settings.aggregation?.topics.aggregates].includes(lane.claim.topic);
+    const target = hasResults ? forResults(this.#options.target, settings.defaultTenant) : this.#options.target;
     const preparing = {
       target,
+      hasResults,
       families: this.#families,
       admission: this.#admission,
       maxDecodedBytes: settings.maxDecodedBytes,
@@ -339,6 +346,7 @@ export class TargetForwarder {
     await new PartitionForwarder({
       ...this.#options,
       ...lane,
+      target,
       sender: { send: (request) => sender.send({ ...request, sourcePartition: lane.claim.partition }) },
       pace: lane.selection.pace,
       partsOf: this.#partsOf,
@@ -346,7 +354,7 @@ export class TargetForwarder {
       limits: this.#limits,
       rate: this.#rate,
       abandon: this.#abandon.signal,
-      preparer: new Preparer({ ...preparing, onTenant: (tenant) => this.#noteTenant(tenant) }),
+      preparer: new Preparer(preparing),
       sparePreparer: () => new Preparer(preparing),
       wallNow: this.#wallNow,
       busyMs: this.#options.busyMs ?? (() => performance.eventLoopUtilization().active),

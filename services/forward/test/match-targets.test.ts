@@ -1,15 +1,23 @@
 import { expect, test } from '@jest/globals';
 import { decodeRegistry, encodeRegistry, nameOfTarget, type TargetRegistry } from '@tandem/admin/log/target-registry';
 
-import { forwardSection } from '../src/config/index.ts';
-import { targetSettings } from '../src/config/target.ts';
-import { type Candidate, matchTargets, refuseHiddenRename } from '../src/identity/match-targets.ts';
+import { type Candidate, matchTargets } from '../src/identity/match-targets.ts';
 
-/** Reads `name=store`, with `@host`, `+start_from`, and `!` if the group of that name has a position. */
+/** Reads `name=store`, whose first letter is its place, with `@host`, `+start_from`, and `!` if the group of that name has a position. */
 function candidateOf(text: string): Candidate {
   const [, name = '', store = '', host = '', startFrom = '', mark] =
     /^(\w+)=(\w+)(?:@(\w+))?(?:\+(\w+))?(!)?$/u.exec(text) ?? [];
-  return { name, store, host, startFrom, startMs: startFrom === 'now' ? 1 : 0, hasPosition: mark !== undefined };
+  const place = store.slice(0, 1);
+  return {
+    name,
+    store,
+    place,
+    address: place,
+    host,
+    startFrom,
+    startMs: startFrom === 'now' ? 1 : 0,
+    hasPosition: mark !== undefined,
+  };
 }
 
 function registered(configurations: readonly string[]): TargetRegistry {
@@ -32,7 +40,9 @@ test.each<[string, readonly string[], Record<string, string>]>([
   ['a trial can take over the name of a store that goes', ['main=x trial=y', 'main=y!'], { main: 'trial' }],
   ['a URL that a removed target had is only a new URL', ['main=x trial=y', 'main=x', 'main=y'], { main: 'main' }],
   ['a copy of a target that stays is new', ['a=x', 'b=x a=x'], { a: 'a', b: 'b' }],
-  ['a removed target comes back by its name', ['a=x', '', 'a=y'], { a: 'a' }],
+  ['a new name along with other series keeps the ID', ['a=x', 'b=x2'], { b: 'a' }],
+  ['a removed target comes back by its name, also with other series', ['a=x', '', 'a=x2'], { a: 'a' }],
+  ['another store under the name of a removed target is new', ['a=x', '', 'a=y'], { a: 'a.2' }],
   ['a removed target comes back by its store', ['a=x', '', 'b=x'], { b: 'a' }],
   ['it begins anew if it comes back with a start', ['a=x', '', 'a=x+now', 'a=x+now'], { a: 'a.2' }],
   ['a start along with a new name makes a new target', ['a=x', 'b=x+oldest'], { b: 'b' }],
@@ -55,14 +65,4 @@ test('a removed target does not pass for the one that has its name now', () => {
 test('a registry that is too long keeps the renamed targets', () => {
   const others = Array.from({ length: 300 }, (_, number) => `t${number}=s${number}`).join(' ');
   expect(registered(['a=x', `${others} b=x`])[0]).toMatchObject({ id: 'a', name: 'b' });
-});
-
-test('a rename along with other series is refused, unless the target says where it starts', () => {
-  const targets = (keys: object) =>
-    forwardSection.parse({ targets: [{ url: 'http://store/', ...keys }] }).targets.map(targetSettings);
-  const reload = (keys: object) => (): void => refuseHiddenRename(targets({}), targets({ name: 'b', ...keys }));
-  expect(reload({ tenants: ['shop'] })).toThrow('"b" takes the place of "default"');
-  expect(reload({ tenants: ['shop'], start_from: 'oldest' })).not.toThrow();
-  expect(reload({ tenants: ['shop'], bearer_token: 'other' })).not.toThrow();
-  expect(reload({ queue_config: { max_shards: 1 } })).not.toThrow();
 });

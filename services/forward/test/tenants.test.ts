@@ -23,10 +23,6 @@ function timesByTenant({ store }: Rig): unknown[] {
   return store.requests.map(({ tenant, samples }) => [tenant, samples.map(([, time]) => time)]);
 }
 
-function warnings({ logged }: Rig): unknown[] {
-  return logged.filter(({ message }) => String(message).includes('one place')).map(({ tenants }) => tenants);
-}
-
 function labelsIn({ protocol, body }: Received): string[] {
   const inflated = decompress(body, Infinity);
   const decoded = inflated.ok ? decode(protocol, inflated.data) : inflated;
@@ -43,7 +39,6 @@ describe('tenants with equal series', () => {
         ['shop', [1, 2]],
         ['bank', [11, 12]],
       ]);
-      expect(warnings(rig)).toEqual([]);
     },
   );
 
@@ -60,17 +55,12 @@ describe('tenants with equal series', () => {
 
   it('can be limited to some, and the others are counted', async () => {
     const rig = await forward({ tenants: ['bank'] });
-    expect([timesByTenant(rig), warnings(rig)]).toEqual([[[undefined, [11, 12]]], []]);
+    expect(timesByTenant(rig)).toEqual([[undefined, [11, 12]]]);
     expect(await rig.metrics.render()).toContain('dropped_samples_total{target="vm",reason="other-tenant"} 2\n');
   });
 
-  it.each<[object, string[]]>([
-    [{}, ['bank,shop']],
-    [{ headers: { 'X-Scope-OrgID': 'all' } }, ['bank,shop']],
-    [{ tenant_header: 'X-Scope-OrgID', tenant_ids: { shop: 'bank' } }, ['bank,shop']],
-    [{ merge_tenants: true }, []],
-  ])('that end up in one place with %j are named in %j', async (config, expected) => {
-    expect(warnings(await forward(config))).toEqual(expected);
+  it('keep their labels', async () => {
+    expect(new Set((await forward({})).store.requests.flatMap(labelsIn))).toEqual(new Set(['__name__=m0']));
   });
 
   it('share one request unless the target is told of them', async () => {
@@ -88,6 +78,34 @@ describe('tenants with equal series', () => {
     const ofBank = rig.store.requests.filter(({ tenant }) => tenant === 'bank');
     expect(ofBank.flatMap(({ samples }) => samples)).toHaveLength(8);
     expect(new Set(rig.rejects.map(({ headers }) => headers['tenant']))).toEqual(new Set(['shop']));
+  });
+});
+
+describe('the results of the tenants t (the default one), shop and bank', () => {
+  const header = { tenant_header: 'X-Scope-OrgID' };
+
+  it.each<[object, string[]]>([
+    [{}, ['shop', 'bank']],
+    [{ merge_tenants: true }, ['shop', 'bank']],
+    [{ headers: { 'X-Scope-OrgID': 'all' } }, ['shop', 'bank']],
+    [{ tenants: ['shop', 'bank'] }, ['shop', 'bank']],
+    [{ ...header, tenant_from: { label: 'namespace', default: 'rest' } }, ['shop', 'bank']],
+    [{ ...header, tenant_ids: { shop: '1', bank: '1' } }, ['shop', 'bank']],
+    [{ ...header, tenant_ids: { shop: 'bank' } }, ['bank']],
+    [{ ...header, tenant_ids: { shop: 't' } }, ['shop']],
+    [{ ...header, tenant_ids: { shop: '1', bank: '2' } }, []],
+    [header, []],
+    [{ url: 'http://127.0.0.1/insert/{tenant}/write' }, []],
+    [{ tenant_label: 'team' }, []],
+    [{ tenants: ['shop'] }, []],
+    [{ write_relabel_configs: [{ action: 'labeldrop', regex: 'tandem_tenant' }] }, []],
+  ])('with %j get the label tandem_tenant for %j', async (config, expected) => {
+    const rig = new Rig(config);
+    rig.topic = 'rollups';
+    for (const tenant of ['t', 'shop', 'bank']) rig.appendFor(tenant, scrape(1, 1));
+    await rig.drain();
+    const series = rig.store.requests.flatMap(labelsIn);
+    expect(series.flatMap((labels) => /,tandem_tenant=(\w+)/u.exec(labels)?.[1] ?? [])).toEqual(expected);
   });
 });
 

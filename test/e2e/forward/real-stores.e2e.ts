@@ -66,6 +66,17 @@ scrape_configs:
 `;
 }
 
+/** Prometheus drops custom buckets in 1.0, where Tandem sends classic series. */
+const isClassic = (key: string): boolean => /"wait_seconds_(?:bucket|sum|count)"/u.test(key);
+
+function othersIn(series: Copy['samples']): Copy['samples'] {
+  return Object.fromEntries(Object.entries(series).filter(([key]) => !isClassic(key)));
+}
+
+function withoutClassic({ samples, exemplars, live }: Copy): Copy {
+  return { samples: othersIn(samples), exemplars, live: live.filter((key) => !isClassic(key)) };
+}
+
 const describeWith = await requires(prometheus3, victoriaMetrics, vmagent150);
 
 describeWith('real stores get the same through Tandem as directly from Prometheus', () => {
@@ -144,7 +155,7 @@ remote_write: [${[...shared, ...toTandem].join(', ')}]`;
 
   /** A path carries what 2.0 can only if both of its legs use 2.0. */
   async function expectSameAsDirect(from: Protocol, to: Protocol, route: string, directRoute = route): Promise<Copy> {
-    const copy = await read(to, from, route);
+    const copy = withoutClassic(await read(to, from, route));
     // Prometheus sends exemplars in series without samples, which its own 2.0 receiver refuses.
     const { exemplars } = await read('v1', 'direct', directRoute);
     expect(copy).toEqual({ ...(await read(from === 'v2' ? to : 'v1', 'direct', directRoute)), exemplars });
@@ -171,6 +182,18 @@ remote_write: [${[...shared, ...toTandem].join(', ')}]`;
       const { samples } = await expectSameAsDirect('v2', 'v2', '');
       expect(valuesOf(samples, 'wait_seconds').at(-1)).toHaveProperty('buckets.0.2', '0.25');
       expect(valuesOf(samples, 'sent_bytes_total')[0]).toBe('0');
+    });
+  });
+
+  test('1.0 has custom buckets as classic series', async () => {
+    await eventually(async () => {
+      const quantile = async (store: Protocol, name: string): Promise<unknown[]> => {
+        const found = await query(stores[store].url, `histogram_quantile(0.2, ${name}{cluster="v2",route=""})`, endMs);
+        return found.map((series) => ('value' in series ? series.value : undefined));
+      };
+      const native = await quantile('v2', 'wait_seconds');
+      expect(native).toHaveLength(1);
+      expect(await quantile('v1', 'wait_seconds_bucket')).toEqual(native);
     });
   });
 
@@ -202,7 +225,8 @@ remote_write: [${[...shared, ...toTandem].join(', ')}]`;
       const direct = await readVictoria(victoria.url, '{cluster="direct"}', endMs);
       expect(valuesOf(direct, 'short_lived').at(-1)).toBeNull();
       for (const route of ['', 'fallback']) {
-        expect(await readVictoria(victoria.url, `{cluster="${from}",route="${route}"}`, endMs)).toEqual(direct);
+        const copy = await readVictoria(victoria.url, `{cluster="${from}",route="${route}"}`, endMs);
+        expect(othersIn(copy)).toEqual(direct);
       }
     });
   });
@@ -239,9 +263,7 @@ remote_write: [${[...shared, ...toTandem].join(', ')}]`;
 
   test('what was left out is counted by reason, and nothing was refused', async () => {
     expect(await metric(tandem.url, DROPPED, { target: 'relabeled-v2', reason: 'relabeled' })).toBeGreaterThan(0);
-    expect(await metric(tandem.url, DROPPED, { target: 'plain-v1', reason: 'custom-buckets-on-1.0' })).toBeGreaterThan(
-      0,
-    );
+    expect(await metric(tandem.url, DROPPED, { target: 'plain-v1' })).toBe(0);
     expect(await metric(tandem.url, DROPPED, { target: 'plain-v2' })).toBe(0);
     expect(await metric(tandem.url, DROPPED, { reason: 'refused' })).toBe(0);
     for (const name of ['plain-v1', 'plain-v2', 'relabeled-v1', 'relabeled-v2', 'victoria', 'tandem']) {

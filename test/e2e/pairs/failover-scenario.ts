@@ -243,7 +243,7 @@ async function expectEverySeries(run: PairRun): Promise<void> {
   });
   expect(await storedLabels(store.url)).not.toContain('__replica__');
   expect(recorder.labels).not.toContain('__replica__');
-  // Forward sends 1.0 regardless of the input.
+  // The recorder counts no written samples, so it gets them in 1.0 regardless of the input.
   expect(recorder.protocols).toEqual(['application/x-protobuf 0.1.0']);
 }
 

@@ -180,7 +180,7 @@ export async function moveOverAndBack(running: { stop(): Promise<unknown> }[]): 
 }
 
 function tandemConfig(stores: Readonly<Record<string, string>>): string {
-  const targets = Object.entries(stores).map(([name, url]) => ({ name, url, start_from: 'now' }));
+  const targets = Object.entries(stores).map(([name, url]) => ({ name, url }));
   return JSON.stringify({
     web: { enable_lifecycle: true },
     stream: { partitions: 1 },

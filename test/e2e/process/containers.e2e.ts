@@ -51,7 +51,7 @@ describeWith('two containers on one data directory, each with process id 1', () 
       process.kill(childOf(tandem.process), 'SIGKILL');
       await tandem.process.exited;
 
-      const config = `forward: { targets: [{ name: sink, url: '${sink.url}/api/v1/write' }] }`;
+      const config = `forward: { targets: [{ name: sink, url: '${sink.url}/api/v1/write', start_from: oldest }] }`;
       tandem = await launchTandem({ ...options, config });
       expect((await send('after')).status).toBe(204);
       await untilPasses('both samples arrive', async () => {

@@ -27,7 +27,10 @@ describe('a reload of forward.targets', () => {
   /** All samples belong to one series, because the order among different series is not promised. */
   async function send(value: number): Promise<void> {
     const labels = [{ name: '__name__', value: 'metric' }];
-    await post(tandem.url, compress(encode('v1', [{ labels, samples: [{ timestampMs: startMs + value, value }] }])));
+    await post(
+      tandem.url,
+      compress(encode('v1', [{ labels, samples: [{ timestampMs: startMs + 10 * value, value }] }])),
+    );
   }
 
   /** Waits for a value, and returns all that were sent with this token. */
@@ -61,10 +64,12 @@ describe('a reload of forward.targets', () => {
     expect(await arrived('second', 2)).toEqual([2]);
   });
 
-  test('starts a new target at the beginning of the log, and leaves the others running', async () => {
+  test('starts a new target now, and leaves the others running', async () => {
     tandem.process.output.mark();
     await reload({ a: 'second', b: 'added' });
-    expect(await arrived('added', 2)).toEqual([1, 2]);
+    await send(2.5);
+    expect(await arrived('added', 2.5)).toEqual([2.5]);
+    await arrived('second', 2.5);
     expect(tandem.process.output.sinceMark.match(/store (?:added|changed|removed)/gu)).toEqual(['store added']);
   });
 

@@ -71,7 +71,9 @@ export class Recorder extends LoopbackServer {
     assertSnappy(received);
     const sent = decodeBody(protocol.protocol, received);
     const series = this.#isResending === undefined ? sent : await this.#withoutResent(sent, this.#isResending);
-    this.#protocols.add(`${contentType} ${String(request.headers['x-prometheus-remote-write-version'])}`);
+    // An empty request only asks which protocol the store takes.
+    if (sent.length > 0)
+      this.#protocols.add(`${contentType} ${String(request.headers['x-prometheus-remote-write-version'])}`);
     for (const { labels, samples } of series) {
       this.#keep(
         labels,

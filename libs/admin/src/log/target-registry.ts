@@ -8,6 +8,10 @@ export interface KnownTarget {
   readonly name: string;
   /** A hash of the store that it writes to, and of the samples that it gets. */
   readonly store: string;
+  /** A hash of the store alone. Like `address`, it is absent if an earlier version registered the target. */
+  readonly place?: string | undefined;
+  /** A hash of the store's URL, without the credentials and headers that can choose a tenant behind it. */
+  readonly address?: string | undefined;
   /** A hash of the machine's name if the store is at a loopback address, or else empty. */
   readonly host: string;
   /** Whether the configuration that was registered last lacks it. */
@@ -48,19 +52,36 @@ export function aggregatorGroup(prefix: string, id: string): string {
 
 /** It is empty where ACLs name each group and leave this one out. @throws {LogError} */
 export async function readTargetRegistry(log: ProgressReader, prefix: string): Promise<TargetRegistry> {
+  return decodeRegistry(await readRegistryText(log, prefix));
+}
+
+/** Returns `undefined` if forward has never run on the log, or the registry is gone or forbidden. @throws {LogError} */
+export async function readRegistryText(log: ProgressReader, prefix: string): Promise<string | undefined> {
   const { group, topic, partition } = registryPlace(prefix);
   try {
-    return decodeRegistry((await log.committedProgress(group, topic, partition))?.progress);
+    return (await log.committedProgress(group, topic, partition))?.progress;
   } catch (error) {
-    if (error instanceof LogError && (error.reason === 'misconfigured' || error.reason === 'unknown-topic')) return [];
+    if (error instanceof LogError && (error.reason === 'misconfigured' || error.reason === 'unknown-topic'))
+      return undefined;
     throw error;
   }
 }
 
 export function decodeRegistry(text: string | undefined): TargetRegistry {
   const [, rows = []] = stored.safeParse(parseJson(text)).data ?? [];
-  return rows.map(([id, name, store, host, removed, startFrom, startMs]) => {
-    return { id, name: name === '' ? id : name, store, host, isRemoved: removed === 1, startFrom, startMs };
+  return rows.map(([id, name, store, host, removed, startFrom, startMs, ...later]) => {
+    const [place, address] = later.filter((column) => typeof column === 'string');
+    return {
+      id,
+      name: name === '' ? id : name,
+      store,
+      place,
+      address,
+      host,
+      isRemoved: removed === 1,
+      startFrom,
+      startMs,
+    };
   });
 }
 
@@ -72,8 +93,9 @@ export function encodeRegistry(registry: TargetRegistry): string {
   };
   const rows = registry
     .toSorted((a, b) => rank(a) - rank(b))
-    .map(({ id, name, store, host, isRemoved, startFrom, startMs }) => {
-      return [id, name === id ? '' : name, store, host, Number(isRemoved), startFrom, startMs];
+    .map(({ id, name, store, place, address, host, isRemoved, startFrom, startMs }) => {
+      const row = [id, name === id ? '' : name, store, host, Number(isRemoved), startFrom, startMs];
+      return place === undefined ? row : [...row, place, address];
     });
   while (JSON.stringify([VERSION, rows]).length > MAX_PROGRESS_LENGTH) rows.pop();
   return JSON.stringify([VERSION, rows]);

@@ -5,6 +5,8 @@ import type { KafkaConfig } from './kafka.ts';
 
 /** What makes two targets the same one, whatever they are called. The texts hold secrets. */
 export interface Destination {
+  /** The URL, or the brokers and the topic. */
+  readonly address: string;
   /** The URL, and all else that can choose a store or a tenant behind it. */
   readonly place: string;
   /** The settings that say which series it gets. */
@@ -36,6 +38,7 @@ function placeOfUrl(target: TargetConfig): Omit<Destination, 'selection'> {
   const basic = target.basic_auth;
   const tls = target.tls_config ?? target.tls;
   return {
+    address: url.href,
     place: revealed([
       [url.href, target.proxy_url, target.headers, target.http_headers],
       [basic?.username, basic?.username_file, target.authorization, target.bearer_token, target.bearer_token_file],
@@ -47,6 +50,7 @@ function placeOfUrl(target: TargetConfig): Omit<Destination, 'selection'> {
 
 function placeOfTopic({ brokers, topic, format }: KafkaConfig): Omit<Destination, 'selection'> {
   return {
+    address: JSON.stringify([brokers.toSorted(), topic]),
     place: JSON.stringify([brokers.toSorted(), topic, format]),
     isLocal: brokers.some((broker) => LOOPBACK.test(broker.replace(/:\d+$/u, ''))),
   };

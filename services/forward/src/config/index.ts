@@ -25,8 +25,10 @@ const target = z
     start_from: startFrom,
     protobuf_message: z
       .enum(['prometheus.WriteRequest', 'io.prometheus.write.v2.Request'])
-      .default('prometheus.WriteRequest')
-      .describe('Protobuf message to send: remote write 1.0 or 2.0.'),
+      .optional()
+      .describe(
+        'Remote write 1.0 or 2.0 for all samples. By default, a store that takes 2.0 gets it where 1.0 would lose something.',
+      ),
     compression: z
       .enum(['snappy', 'zstd', 'compact'])
       .default('snappy')

@@ -64,7 +64,7 @@ export function checkTransportKeys(target: TransportKeys, context: z.RefinementC
   for (const key of Object.keys(headers ?? {}).length > 0 ? ['headers', ...given] : given)
     refuse(key, 'is only for a url: a topic has kafka.tls, kafka.sasl and kafka.schema_registry');
   if (target['compression'] !== 'snappy') refuse('compression', 'is only for a url: a topic has kafka.compression');
-  if (kafka.format !== 'remote_write' && target['protobuf_message'] !== 'prometheus.WriteRequest')
+  if (kafka.format !== 'remote_write' && target['protobuf_message'] === 'io.prometheus.write.v2.Request')
     refuse('protobuf_message', 'is only for a url and the format remote_write');
 }
 

@@ -10,7 +10,7 @@ import { type Destination, destinationOf } from './destination.ts';
 import type { TargetConfig } from './index.ts';
 import type { KafkaConfig } from './kafka.ts';
 import { type QueueSettings, queueSettings } from './queue.ts';
-import { type Tenancy, tenancyOf, tenantRelabelings } from './tenants.ts';
+import { resultRelabelings, type Tenancy, tenancyOf, tenantRelabelings } from './tenants.ts';
 import type { AggregateSettings } from '@tandem/aggregates/forms';
 
 export interface TopicSettings {
@@ -37,8 +37,12 @@ export interface Target {
   readonly startFrom: string | undefined;
   readonly transport: TransportSettings;
   readonly protocol: Protocol;
+  /** Whether it gets 2.0 in place of its `protocol` where the samples need that and the store takes it. */
+  readonly negotiates: boolean;
   readonly tenancy: Tenancy;
   readonly relabelingOf: (tenant: string) => Relabeling | undefined;
+  /** The same for results that have to carry their tenant in a label. */
+  readonly labellingOf: (tenant: string) => Relabeling | undefined;
   /** Changes with the relabeling rules, and with the routing. */
   readonly relabelingDigest: string;
   /** It is set if the target has `aggregate` entries. */
@@ -47,7 +51,7 @@ export interface Target {
   readonly metadata: { readonly send: boolean; readonly sendIntervalMs: number; readonly maxSamplesPerSend: number };
   readonly sendExemplars: boolean;
   readonly sendNativeHistograms: boolean;
-  /** What the settings ask for, but the target's format has no place for. */
+  /** What the settings ask for, but the target's format has no place for. Histograms then become classic ones. */
   readonly unfit: ReadonlySet<Extra>;
   readonly maxRetryAfterMs: number;
   /** How far partitions may get apart in sample time. 0 is no limit. */
@@ -66,9 +70,11 @@ export function targetSettings(config: TargetConfig): Target {
     destination: destinationOf(config),
     startFrom: config.start_from,
     transport: transportOf(config, tenancy),
-    protocol: config.protobuf_message === 'prometheus.WriteRequest' ? 'v1' : 'v2',
+    protocol: config.protobuf_message === 'io.prometheus.write.v2.Request' ? 'v2' : 'v1',
+    negotiates: negotiates(config),
     tenancy,
     relabelingOf: tenantRelabelings(config, rules),
+    labellingOf: resultRelabelings(config, rules),
     relabelingDigest: createHash('sha256')
       .update(JSON.stringify(label === undefined ? rules : [rules, label, config.tenant_ids]))
       .update(tenancy.routing?.digest ?? '')
@@ -78,12 +84,18 @@ export function targetSettings(config: TargetConfig): Target {
     queue: queueSettings(config.queue_config),
     metadata: { send, sendIntervalMs, maxSamplesPerSend },
     sendExemplars: config.send_exemplars && !unfit.has('exemplars'),
-    sendNativeHistograms: config.send_native_histograms && !unfit.has('histograms'),
+    sendNativeHistograms: config.send_native_histograms,
     unfit,
     maxRetryAfterMs: config.max_retry_after,
     maxLeadMs: config.max_lead,
     ageLimit: ageLimitOf(config),
   };
+}
+
+/** A topic cannot be asked, and 2.0 would carry histograms and metadata that the entry has turned off. */
+function negotiates(config: TargetConfig): boolean {
+  const isOpen = config.protobuf_message === undefined && config.kafka === undefined;
+  return isOpen && config.send_native_histograms && config.metadata_config.send;
 }
 
 function transportOf(config: TargetConfig, { ids: tenantIds }: Tenancy): TransportSettings {

@@ -26,7 +26,7 @@ export const tenantFrom = z.strictObject({
     .int()
     .min(1)
     .max(10_000)
-    .default(100)
+    .default(10_000)
     .describe('Most tenants that a thread sends to, besides those in map and default. Further ones go to rejects.'),
 });
 

@@ -1,6 +1,6 @@
 import type { Relabeling } from '@tandem/prometheus/relabel';
 import { TENANT_PLACEHOLDER } from '@tandem/remote-write/client';
-import { type ConfigOf, quotesOptional } from '@tandem/runtime/config';
+import { type ConfigOf, quotesOptional, unlisted } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { relabelConfigs, relabelingOf } from '@tandem/remote-write/relabel-config';
@@ -28,7 +28,7 @@ export const tenantKeys = {
     .optional()
     .describe('The ID that the store knows a tenant by. Other tenants keep their names.'),
   tenants: z.array(quotesOptional(tenantName)).min(1).optional().describe('The only tenants to send. By default, all.'),
-  merge_tenants: z.boolean().default(false).describe('Says that several tenants are meant to end up in one place.'),
+  merge_tenants: unlisted(z.boolean().default(false).describe('Has no effect.')),
 };
 
 type TenantConfig = ConfigOf<z.ZodObject<typeof tenantKeys>> & {
@@ -67,7 +67,6 @@ export interface Tenancy {
   readonly ids: ReadonlyMap<string, string>;
   /** This is absent if all tenants are sent. */
   readonly only: ReadonlySet<string> | undefined;
-  readonly isMergeMeant: boolean;
   readonly routing?: Routing | undefined;
 }
 
@@ -77,7 +76,6 @@ export function tenancyOf(config: TenantConfig): Tenancy {
     label: config.tenant_label,
     ids: new Map(Object.entries(config.tenant_ids ?? {})),
     only: config.tenants && new Set(config.tenants),
-    isMergeMeant: config.merge_tenants,
     routing: config.tenant_from && routingOf(config.tenant_from),
   };
 }
@@ -90,55 +88,58 @@ export function isSent({ only }: Tenancy, tenant: string): boolean {
   return only?.has(tenant) ?? true;
 }
 
-export interface MergedTenants {
-  /** Sorted by name. */
-  readonly tenants: readonly string[];
-  readonly remedy: string;
+/**
+ * Returns whether a tenant's results need a label, because they could meet those of another tenant at a target. The
+ * default tenant gets none, nor does a tenant whose ID is only the name of another. That other one gets it.
+ */
+export function needsLabel(tenancy: Tenancy, tenant: string, defaultTenant: string): boolean {
+  const { isInRequest, routing, label, ids, only } = tenancy;
+  if (tenant === defaultTenant || only?.size === 1) return false;
+  const isPassedOn = (isInRequest && routing === undefined) || label !== undefined;
+  const idOf = (name: string): string => ids.get(name) ?? name;
+  const meets = (other: string): boolean => other !== tenant && isSent(tenancy, other) && idOf(other) === idOf(tenant);
+  return !isPassedOn || [defaultTenant, ...ids.keys()].some(meets);
 }
 
-/** Returns those of some tenants that end up in one place at a target, unless its settings say that this is meant. */
-export function mergedTenants(
-  { tenancy }: { readonly tenancy: Tenancy },
-  tenants: Iterable<string>,
-): MergedTenants | undefined {
-  if (tenancy.isMergeMeant) return undefined;
-  const isPassedOn = (tenancy.isInRequest && tenancy.routing === undefined) || tenancy.label !== undefined;
-  const places = new Map<string, string[]>();
-  for (const tenant of new Set(tenants)) {
-    const place = isPassedOn ? (tenancy.ids.get(tenant) ?? tenant) : '';
-    if (isSent(tenancy, tenant)) places.set(place, [...(places.get(place) ?? []), tenant]);
-  }
-  const merged = [...places.values()].filter(({ length }) => length > 1).flat();
-  if (merged.length === 0) return undefined;
-  const header = tenancy.isInRequest ? '' : '"tenant_header: X-Scope-OrgID" or ';
-  const fix = isPassedOn
-    ? 'Give each its own ID in the store\'s "tenant_ids"'
-    : `Add ${header}"tenant_label: tenant" to the store`;
-  return { tenants: merged.sort(), remedy: `${fix}, or "merge_tenants: true" if this is meant.` };
-}
+/** Tandem's alerts carry their tenant in the same label. */
+const RESULT_LABEL = 'tandem_tenant';
+
+type Rules = ConfigOf<typeof relabelConfigs>;
 
 /** Beyond this many tenants, their rules are compiled again. */
 const MAX_RELABELINGS = 1000;
 
 /** Returns a function that gives a tenant's relabeling: the rules that set `tenant_label`, and then the target's own. */
-export function tenantRelabelings(
-  config: TenantConfig,
-  own: ConfigOf<typeof relabelConfigs>,
-): (tenant: string) => Relabeling | undefined {
-  const { label, ids } = tenancyOf(config);
-  if (label === undefined) {
-    const shared = relabelingOf(own);
-    return () => shared;
-  }
-  const compiled = new Map<string, Relabeling | undefined>();
+export function tenantRelabelings(config: TenantConfig, own: Rules): (tenant: string) => Relabeling | undefined {
+  const tenancy = tenancyOf(config);
+  if (tenancy.label !== undefined) return compiled((tenant) => [...tenantLabelRules(tenancy, tenant), ...own]);
+  const shared = relabelingOf(own);
+  return () => shared;
+}
+
+/** Returns the same for the results of a tenant that {@link needsLabel}. */
+export function resultRelabelings(config: TenantConfig, own: Rules): (tenant: string) => Relabeling | undefined {
+  const tenancy = tenancyOf(config);
+  return compiled((tenant) => [...labelRules(RESULT_LABEL, tenant), ...tenantLabelRules(tenancy, tenant), ...own]);
+}
+
+function tenantLabelRules({ label, ids }: Tenancy, tenant: string): Rules {
+  return label === undefined ? [] : labelRules(label, ids.get(tenant) ?? tenant);
+}
+
+function labelRules(label: string, value: string): Rules {
+  return relabelConfigs.parse([
+    { source_labels: [label], regex: '(.+)', target_label: `exported_${label}` },
+    { target_label: label, replacement: value.split('$').join('$$') },
+  ]);
+}
+
+function compiled(rulesOf: (tenant: string) => Rules): (tenant: string) => Relabeling | undefined {
+  const relabelings = new Map<string, Relabeling | undefined>();
   return (tenant) => {
-    if (compiled.has(tenant)) return compiled.get(tenant);
-    if (compiled.size >= MAX_RELABELINGS) compiled.clear();
-    const first = relabelConfigs.parse([
-      { source_labels: [label], regex: '(.+)', target_label: `exported_${label}` },
-      { target_label: label, replacement: (ids.get(tenant) ?? tenant).split('$').join('$$') },
-    ]);
-    compiled.set(tenant, relabelingOf([...first, ...own]));
-    return compiled.get(tenant);
+    if (relabelings.has(tenant)) return relabelings.get(tenant);
+    if (relabelings.size >= MAX_RELABELINGS) relabelings.clear();
+    relabelings.set(tenant, relabelingOf(rulesOf(tenant)));
+    return relabelings.get(tenant);
   };
 }

@@ -1,9 +1,9 @@
 import type { KnownTarget, TargetRegistry } from '@tandem/admin/log/target-registry';
 
-import type { Target } from '../config/target.ts';
-
 /** A configured target, with what the registry would say of it if it were new. */
 export interface Candidate extends Omit<KnownTarget, 'id' | 'isRemoved'> {
+  readonly place: string;
+  readonly address: string;
   /** Whether the group of its name has a position, as a version without the registry leaves one. */
   readonly hasPosition: boolean;
 }
@@ -12,7 +12,12 @@ type Rule = (known: KnownTarget, target: Candidate) => boolean;
 
 /** A `start_from` that is set along with a name asks for a new target. One that is left over from before does not. */
 const keepsStart: Rule = (known, { startFrom }) => startFrom === '' || startFrom === known.startFrom;
-const hasName: Rule = (known, target) => known.name === target.name && (!known.isRemoved || keepsStart(known, target));
+/** The name of a removed target may have been given to another store, which must not get what that target has missed. */
+const isBack: Rule = (known, target) =>
+  keepsStart(known, target) && (known.address ?? target.address) === target.address;
+const hasName: Rule = (known, target) => known.name === target.name && (!known.isRemoved || isBack(known, target));
+const hasPlace: Rule = (known, target) =>
+  known.place === target.place && known.host === target.host && keepsStart(known, target);
 const hasStore: Rule = (known, target) =>
   known.store === target.store && known.host === target.host && keepsStart(known, target);
 
@@ -22,10 +27,19 @@ const RULES: readonly Rule[] = [
   (known, target) => hasStore(known, target) && !known.isRemoved,
   hasName,
   hasStore,
+  (known, target) => hasPlace(known, target) && !known.isRemoved,
 ];
 
-/** Finds each target among the known ones, and returns the registry that follows. It begins with the targets, in order. */
-export function matchTargets(registry: TargetRegistry, targets: readonly Candidate[]): TargetRegistry {
+/**
+ * Finds each target among the known ones, and returns the registry that follows. It begins with the targets, in order.
+ *
+ * @param defaultStartMs where a new target without a `start_from` begins
+ */
+export function matchTargets(
+  registry: TargetRegistry,
+  targets: readonly Candidate[],
+  defaultStartMs = 0,
+): TargetRegistry {
   const matches = new Map<Candidate, Pick<KnownTarget, 'id' | 'startMs'>>();
   for (const target of targets) {
     const isUnknown = registry.every(({ id, name }) => id !== target.name && name !== target.name);
@@ -41,9 +55,10 @@ export function matchTargets(registry: TargetRegistry, targets: readonly Candida
     }
   }
   const configured = targets.map((target): KnownTarget => {
-    const { name, store, host, startFrom } = target;
-    const { id, startMs } = matches.get(target) ?? { id: freeId(registry, name), startMs: target.startMs };
-    return { id, name, store, host, isRemoved: false, startFrom, startMs };
+    const { name, store, place, address, host, startFrom } = target;
+    const firstMs = startFrom === '' ? defaultStartMs : target.startMs;
+    const { id, startMs } = matches.get(target) ?? { id: freeId(registry, name), startMs: firstMs };
+    return { id, name, store, place, address, host, isRemoved: false, startFrom, startMs };
   });
   return [...configured, ...Array.from(unmatched, (known) => ({ ...known, isRemoved: true }))];
 }
@@ -54,24 +69,4 @@ function freeId(registry: TargetRegistry, name: string): string {
   let id = name;
   for (let number = 2; taken.has(id); number++) id = `${name}.${number}`;
   return id;
-}
-
-/**
- * Refuses a change that looks like a rename but would not be taken for one, because the store would get the whole log
- * again.
- *
- * @throws Error with both remedies
- */
-export function refuseHiddenRename(before: readonly Target[], after: readonly Target[]): void {
-  const gone = before.filter(({ name }) => after.every((target) => target.name !== name));
-  for (const { name, destination, startFrom } of after) {
-    if (startFrom !== undefined || before.some((target) => target.name === name)) continue;
-    const atPlace = gone.filter((target) => target.destination.place === destination.place);
-    const [former] = atPlace;
-    if (former === undefined || atPlace.some((target) => target.destination.selection === destination.selection))
-      continue;
-    throw new Error(
-      `forward.targets: "${name}" takes the place of "${former.name}" with other tenants, relabeling or aggregates, so its store would get the whole log again: change the name in a reload of its own, or set start_from to add a new store`,
-    );
-  }
 }

@@ -2,7 +2,7 @@ import {
   decodeRegistry,
   encodeRegistry,
   type KnownTarget,
-  readTargetRegistry,
+  readRegistryText,
   registryPlace,
   targetGroup,
   type TargetRegistry,
@@ -32,7 +32,7 @@ const DAY_MS = 86_400_000;
 export class Registrar {
   readonly #options: RegistrarOptions;
   /** It stands in for a registry that somebody has deleted from Kafka. */
-  #known: TargetRegistry = [];
+  #known: string | undefined;
   #renewals = 0;
   /** Whether an ACL is missing. Each further attempt would make the process unready for a while. */
   #isForbidden = false;
@@ -42,7 +42,8 @@ export class Registrar {
   }
 
   /**
-   * Returns what the registry says of the targets, after it has stored any change.
+   * Returns what the registry says of the targets, after it has stored any change. Where forward has run before, even
+   * without a target, a new one begins now, because its store may have got the log's past another way.
    *
    * @param nowMs when the targets were configured, Unix ms
    * @throws {LogError} if the log cannot be read
@@ -50,16 +51,16 @@ export class Registrar {
   async register(targets: readonly Target[], nowMs: number): Promise<TargetRegistry> {
     const { log, groupPrefix } = this.#options;
     const candidates = await candidatesOf(log, groupPrefix, targets, nowMs);
-    const stored = await readTargetRegistry(log, groupPrefix);
-    let before = this.#orKnown(stored);
-    let after = matchTargets(before, candidates);
-    if (encodeRegistry(after) !== encodeRegistry(stored)) {
-      await this.#write((latest) => {
-        before = this.#orKnown(latest);
-        return (after = matchTargets(before, candidates));
-      });
-    }
-    this.#known = after;
+    let before: TargetRegistry = [];
+    let after: TargetRegistry = [];
+    const change = (latest = this.#known): string => {
+      before = decodeRegistry(latest);
+      after = matchTargets(before, candidates, latest === undefined ? 0 : nowMs);
+      return encodeRegistry(after);
+    };
+    const stored = await readRegistryText(log, groupPrefix);
+    if (change(stored) !== stored) await this.#write(change);
+    this.#known = encodeRegistry(after);
     const hadPosition = new Set(candidates.filter(({ hasPosition }) => hasPosition).map(({ name }) => name));
     for (const target of after) {
       const former = before.find(({ id }) => id === target.id);
@@ -75,18 +76,15 @@ export class Registrar {
    */
   async renew(): Promise<void> {
     const { log, groupPrefix } = this.#options;
-    if (this.#known.length === 0 || this.#isForbidden) return;
-    const stored = await readTargetRegistry(log, groupPrefix).catch(() => undefined);
+    const known = this.#known;
+    if (known === undefined || this.#isForbidden) return;
+    const stored = await readRegistryText(log, groupPrefix).catch(() => known);
     const isDue = ++this.#renewals % (DAY_MS / RENEW_MS) === 0;
-    if (stored?.length === 0 || isDue) await this.#write((latest) => this.#orKnown(latest));
-  }
-
-  #orKnown(stored: TargetRegistry): TargetRegistry {
-    return stored.length > 0 ? stored : this.#known;
+    if (stored === undefined || isDue) await this.#write((latest) => latest ?? known);
   }
 
   /** Never rejects. */
-  async #write(change: (latest: TargetRegistry) => TargetRegistry): Promise<void> {
+  async #write(change: (latest: string | undefined) => string): Promise<void> {
     const { log, groupPrefix, logger, signal } = this.#options;
     const { group, topic, partition } = registryPlace(groupPrefix);
     const over = new AbortController();
@@ -95,7 +93,7 @@ export class Registrar {
       if (claim.partition === partition && !over.signal.aborted) {
         // At the end of the topic, Kafka's tools show no lag.
         const { end } = await log.bounds(topic, partition);
-        await claim.commit(end, [], encodeRegistry(change(decodeRegistry(claim.progress))));
+        await claim.commit(end, [], change(claim.progress));
         failure = undefined;
         over.abort();
       }
@@ -120,8 +118,9 @@ export class Registrar {
 
   #reportNew({ name: target, startFrom, startMs }: KnownTarget): void {
     const { logger } = this.#options;
-    if (startMs > 0) logger.info({ target, startFrom, from: new Date(startMs).toISOString() }, 'new store begins');
-    else logger.info({ target }, 'new store begins at the oldest record of the log; start_from chooses another start');
+    if (startMs > 0)
+      logger.info({ target, startFrom: startFrom || 'now', from: new Date(startMs).toISOString() }, 'new store begins');
+    else logger.info({ target }, 'new store begins at the oldest record of the log');
   }
 
   async #reportChange(former: KnownTarget, { id, name: target, isRemoved, startFrom }: KnownTarget): Promise<void> {

@@ -1,12 +1,5 @@
 /** Why samples are left out of a request. */
-export const SAMPLE_DROP_REASONS = [
-  'custom-buckets-on-1.0',
-  'native-histograms-disabled',
-  'native-histograms-not-in-format',
-  'other-tenant',
-  'relabeled',
-  'too-old',
-] as const;
+export const SAMPLE_DROP_REASONS = ['native-histograms-disabled', 'other-tenant', 'relabeled', 'too-old'] as const;
 
 /** Why something other than a sample is left out. */
 export const OMISSION_REASONS = [

@@ -6,13 +6,16 @@ import {
   encodeFamilies,
   type Failure,
   type Family,
+  holdsCustomBuckets,
   inflate,
   type Protocol,
   removeBlanked,
   strip,
   type StripOptions,
+  takeHistograms,
   throwIfNoMemory,
   toSnappy,
+  toV1,
   toV2,
 } from '@tandem/remote-write';
 
@@ -20,6 +23,7 @@ import type { Target } from '../config/target.ts';
 import { isSent } from '../config/tenants.ts';
 import type { Admission, Obstacle } from '../routing/admission.ts';
 import { ageCutoffMs, withoutOldSamples } from './age-limit.ts';
+import { ClassicSeries } from './classic-series.ts';
 import type { DropCounts } from './drop-reasons.ts';
 import type { FamilyCache } from './family-cache.ts';
 import { MetadataSchedule } from './metadata-schedule.ts';
@@ -37,7 +41,12 @@ export interface Body {
   readonly samples: number;
   /** The body has only metadata, and merging it could exceed the target's limit. */
   readonly isMetadata?: true;
+  /** The body has classic series that stand for native histograms, so its series are not those of its record. */
+  readonly isClassic?: true;
 }
+
+/** With `as-needed`, a record is prepared in 2.0 if 1.0 would lose some of it. */
+export type ProtocolChoice = Protocol | 'as-needed';
 
 export interface Prepared {
   readonly ok: true;
@@ -63,12 +72,12 @@ export interface PreparerOptions {
   /** Shared by all partitions of the target. */
   readonly families: FamilyCache;
   readonly maxDecodedBytes: number;
+  /** Whether the records are Tandem's own results, which are in 1.0 even if they have custom buckets. */
+  readonly hasResults?: boolean;
   /** It is set for the topic whose series can be aggregated. */
   readonly aggregated?: Pick<RawFilter, 'reducerOf'> | undefined;
   /** It is set if labels name the tenants. */
   readonly admission?: Admission | undefined;
-  /** Called with the tenant of each record whose samples are sent. */
-  readonly onTenant?: (tenant: string) => void;
   /** Wall clock, Unix ms. */
   readonly now: (newestSampleMs: number | undefined) => number;
 }
@@ -99,6 +108,8 @@ interface Draft {
   samples: number;
   /** They take the place of `block` after a conversion to 1.0. */
   parts: readonly Body[];
+  /** They stand for the native histograms that the target cannot take. */
+  classic: readonly Body[];
   /** Metadata that a 1.0 target gets in bodies of its own. */
   families: readonly Family[];
   readonly dropped: DropCounts;
@@ -108,14 +119,16 @@ interface Draft {
 export class Preparer {
   readonly #options: PreparerOptions;
   readonly #pending = new Map<string, Pending>();
+  readonly #classic = new ClassicSeries();
   #forgottenExemplars = 0;
+  #hasNeededV2 = false;
 
   constructor(options: PreparerOptions) {
     this.#options = options;
   }
 
   /** @throws {NoMemoryError} so that the record is reread instead of rejected */
-  prepare(record: Pick<LogRecord, 'headers' | 'value' | 'timestampMs'>, to: Protocol): Prepared | Unsendable {
+  prepare(record: Pick<LogRecord, 'headers' | 'value' | 'timestampMs'>, to: ProtocolChoice): Prepared | Unsendable {
     if (!isBody(record.headers)) return { ok: true, bodies: [], dropped: {} };
     const decoded = decodeDedupedHeaders(record.headers);
     if (!decoded.ok) return { ok: false, reason: 'unreadable', detail: decoded.problem, samples: 0 };
@@ -123,7 +136,6 @@ export class Preparer {
     const { value, timestampMs } = record;
     if (!isSent(this.#options.target.tenancy, tenant))
       return { ok: true, bodies: [], dropped: { 'other-tenant': samples } };
-    if (samples > 0) this.#options.onTenant?.(tenant);
     if (value === null) return { ok: false, reason: 'unreadable', detail: 'the record has no value', samples };
     const sendable = toSnappy(value, this.#options.maxDecodedBytes);
     if (!sendable.ok) return unreadable(sendable, samples);
@@ -146,7 +158,7 @@ export class Preparer {
       return { ok: true, bodies: [{ body: block, protocol, samples }], dropped: {} };
     const draft = { tenant, pending, relabeling, cutoffMs, reduce, timestampMs, protocol, block, samples } as const;
     const inflated = inflate(block, this.#options.maxDecodedBytes, (data) =>
-      this.#convert({ data, parts: [], families: [], dropped: {}, ...draft }, to),
+      this.#convert({ data, parts: [], classic: [], families: [], dropped: {}, ...draft }, to),
     );
     const result = inflated.ok ? inflated.value : inflated;
     return result.ok ? result : unreadable(result, samples);
@@ -195,13 +207,26 @@ export class Preparer {
     return pending;
   }
 
-  #passesUnread({ exemplars }: Pending, from: Protocol, to: Protocol, samples: number): boolean {
+  #passesUnread({ exemplars }: Pending, from: Protocol, to: ProtocolChoice, samples: number): boolean {
     // Exemplars that were waiting when the target fell back to 1.0 still have to expire and be counted.
-    if (!exemplars.isEmpty) return false;
-    return from === 'v1' && to === 'v1' && this.#toStrip(from, to, samples) === undefined;
+    if (!exemplars.isEmpty || this.#mustReadV1) return false;
+    return from === 'v1' && to !== 'v2' && this.#toStrip(from, 'v1', samples) === undefined;
   }
 
-  #convert(draft: Draft, to: Protocol): Prepared | Failure {
+  /** Whether a 1.0 record can have histograms that the target does not take as they are. */
+  get #mustReadV1(): boolean {
+    return this.#options.hasResults === true || this.#options.target.unfit.has('histograms');
+  }
+
+  /** Once a record has needed 2.0, the later ones keep to it, so that a series does not change its protocol all the time. */
+  #neededFor({ protocol, data }: Draft): Protocol {
+    if (protocol === 'v1' && this.#options.hasResults !== true) return 'v1';
+    this.#hasNeededV2 ||= protocol === 'v1' ? holdsCustomBuckets(protocol, data) : losesInV1(data);
+    return this.#hasNeededV2 ? 'v2' : 'v1';
+  }
+
+  #convert(draft: Draft, choice: ProtocolChoice): Prepared | Failure {
+    const to = choice === 'as-needed' ? this.#neededFor(draft) : choice;
     draft.pending.exemplars.advance(draft.timestampMs);
     const failure =
       leaveOutAggregated(draft) ??
@@ -210,9 +235,9 @@ export class Preparer {
       this.#strip(draft, to) ??
       (to === 'v1' ? this.#toV1(draft) : this.#toV2(draft));
     if (failure !== undefined) return failure;
-    const { block, parts, samples, dropped, families } = draft;
+    const { block, parts, classic, samples, dropped, families } = draft;
     dropped['exemplar-without-sample'] = draft.pending.exemplars.trim() + this.#takeForgotten();
-    const series = block === undefined ? parts : [{ body: block, protocol: to, samples }];
+    const series = [...(block === undefined ? parts : [{ body: block, protocol: to, samples }]), ...classic];
     if (this.#options.target.unfit.has('metadata'))
       return { ok: true, bodies: series, dropped: { ...dropped, 'metadata-not-in-format': families.length } };
     return { ok: true, bodies: [...series, ...this.#metadataBodies(families)], dropped };
@@ -239,16 +264,16 @@ export class Preparer {
     const { metadata, unfit } = this.#options.target;
     if (metadata.send) draft.families = stripped.families;
     draft.dropped[unfit.has('exemplars') ? 'exemplars-not-in-format' : 'exemplars-disabled'] = stripped.exemplars;
-    const reason = unfit.has('histograms') ? 'native-histograms-not-in-format' : 'native-histograms-disabled';
-    draft.dropped[reason] = stripped.histograms;
+    draft.dropped['native-histograms-disabled'] = stripped.histograms;
     return undefined;
   }
 
   /** Like {@link #toV2}, this leaves what is to be sent in `block`, or else in `parts`. */
   #toV1(draft: Draft): Failure | undefined {
     if (draft.protocol === 'v1') {
-      if (draft.data.length > 0) draft.block ??= compress(draft.data);
-      return undefined;
+      const failure = this.#mustReadV1 ? this.#toClassic(draft) : undefined;
+      if (failure === undefined && draft.data.length > 0) draft.block ??= compress(draft.data);
+      return failure;
     }
     const isDue = (family: string): boolean => draft.pending.schedule.claim(family, draft.timestampMs);
     const converted = toV1InParts(draft, this.#options.target.metadata.send ? isDue : undefined);
@@ -256,8 +281,30 @@ export class Preparer {
     draft.block = undefined;
     draft.parts = converted.bodies;
     draft.families = converted.families;
-    draft.dropped['custom-buckets-on-1.0'] = converted.droppedHistograms;
     draft.dropped['start-timestamp-on-1.0'] = converted.droppedStartTimestamps;
+    const takesAll = this.#options.target.unfit.has('histograms');
+    if (converted.droppedHistograms === 0 && this.#classic.isEmpty && !takesAll) return undefined;
+    const failure = this.#toClassic(draft);
+    if (failure !== undefined || draft.classic.length === 0) return failure;
+    // The first conversion has given the metadata, which the rest lacks for the histograms.
+    const rest = toV1InParts(draft);
+    if (!rest.ok) return rest;
+    draft.parts = rest.bodies;
+    return undefined;
+  }
+
+  /** Moves the native histograms that the target cannot take from `data` to `classic`. */
+  #toClassic(draft: Draft): Failure | undefined {
+    const rest = takeHistograms(draft.protocol, draft.data, {
+      exponential: this.#options.target.unfit.has('histograms'),
+      wasTaken: (key) => this.#classic.has(draft.tenant, key),
+    });
+    if (!rest.ok) return rest;
+    if (rest.taken.length === 0) return undefined;
+    draft.data = rest.body;
+    draft.block = undefined;
+    draft.samples -= rest.taken.length;
+    draft.classic = this.#classic.convert(draft.tenant, rest.taken);
     return undefined;
   }
 
@@ -288,6 +335,13 @@ export class Preparer {
       });
     return bodies;
   }
+}
+
+/** Metadata counts, because Prometheus ignores it in 1.0. */
+function losesInV1(data: Uint8Array): boolean {
+  const converted = toV1(data, () => true);
+  if (!converted.ok) return true;
+  return converted.droppedHistograms + converted.droppedStartTimestamps + converted.families.length > 0;
 }
 
 function leaveOutAggregated(draft: Draft): Failure | undefined {

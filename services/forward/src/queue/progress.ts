@@ -33,8 +33,8 @@ export interface SeriesOrder {
   readonly rankByHash: ReadonlyMap<number, number>;
 }
 
-/** The histograms that requests lack. Each level includes the one before. */
-export const LEFT_OUT = { none: 0, customBuckets: 1, all: 2 } as const;
+/** The histograms that requests lack. A stored level of 1 stands for those with custom buckets. */
+export const LEFT_OUT = { none: 0, all: 2 } as const;
 
 const VERSION = 1;
 const natural = z.int().min(0);

@@ -1,4 +1,5 @@
 import type { LogRecord } from '@tandem/log';
+import { HEADER } from '@tandem/records';
 import { inTurn } from '@tandem/runtime/time';
 
 import type { Body, Preparer } from '../prepare/preparer.ts';
@@ -11,6 +12,7 @@ import type { Pace } from './pace.ts';
 import { add, asRecord, fits, type Piece, type Size, sizeOf } from './piece.ts';
 import type { Progress } from './progress.ts';
 import { Round } from './round.ts';
+import { SetAside } from './set-aside.ts';
 import { ShardSender } from './shard-sender.ts';
 import { Shards } from './shards.ts';
 
@@ -47,12 +49,15 @@ export class RoundSender {
   readonly #backlog: Backlog;
   readonly #options: RoundSenderOptions;
   readonly #shards: Shards;
+  /** Late samples that a store refuses must neither set their series aside nor use up the searches of other samples. */
+  readonly #lateAside: SetAside;
   #sentSamples = 0;
 
   constructor(backlog: Backlog, options: RoundSenderOptions) {
     this.#backlog = backlog;
     this.#options = { ...options, sender: options.observer.timed(options.sender) };
     this.#shards = new Shards(options.target.queue);
+    this.#lateAside = new SetAside(options.now);
   }
 
   /** How much the backlog should hold. */
@@ -101,15 +106,21 @@ export class RoundSender {
       isFull: () => this.#backlog.fills(this.readAhead),
     };
     const deliveries = new Map([...groups.keys()].map((name) => [name, new Delivery(name, unsent, this.#options)]));
-    const shards = await this.#shards.assign([...this.#byTenant(pieces).values()], limits.request);
-    observer.setShards(Math.min(max, shards.length));
-    const width = Math.max(1, Math.floor(max / shards.length));
+    const { late = [], onTime = [] } = Object.groupBy(pieces, ({ source }) =>
+      HEADER.outOfOrder in source.headers ? 'late' : 'onTime',
+    );
+    const lateShards = await this.#shards.assign([...this.#byTenant(late).values()], limits.request);
+    const shards = await this.#shards.assign([...this.#byTenant(onTime).values()], limits.request);
+    const count = Math.max(shards.length, lateShards.length);
+    observer.setShards(Math.min(max, count));
+    const width = Math.max(1, Math.floor(max / count));
     const shared = { round, checkpoint, mayBeRepeated, maxShards: max, ...this.#options };
-    const send = async (shard: readonly Piece[], most: number): Promise<void> => {
+    const send = async (shard: readonly Piece[], most: number, aside = shared.aside): Promise<void> => {
       const delivery = deliveries.get(this.#tenantOf(shard[0]?.source));
-      if (delivery !== undefined) await new ShardSender({ delivery, width: most, ...shared }).send(shard);
+      if (delivery !== undefined) await new ShardSender({ delivery, width: most, ...shared, aside }).send(shard);
     };
     await concurrently(shards, max, (shard) => send(shard, width));
+    await concurrently(lateShards, max, (shard) => send(shard, width, this.#lateAside));
     await concurrently(metadata, max, (piece) => send([piece], 1));
     round.hadRetries = [...deliveries.values()].some(({ hadRetries }) => hadRetries);
     round.mayBeRepeated = (record) =>

@@ -1,7 +1,6 @@
 import type { LogRecord } from '@tandem/log';
-import type { Protocol } from '@tandem/remote-write';
 
-import type { Body, Prepared, Preparer } from '../prepare/preparer.ts';
+import type { Body, Prepared, Preparer, ProtocolChoice } from '../prepare/preparer.ts';
 import { joinParts } from '../routing/parts.ts';
 import { IS_TAKEN } from '../stores/repeats.ts';
 import type { Rejected, Shortfall } from '../verdict.ts';
@@ -28,6 +27,7 @@ export class Round {
   readonly #refused = new Map<LogRecord, Refused[]>();
   readonly #partlyAccepted = new Set<LogRecord>();
   #end = 0;
+  #hasClassic = false;
 
   /** @param inherited what the partition's earlier owners have had accepted */
   constructor(preparer: Preparer, inherited: Progress) {
@@ -41,7 +41,7 @@ export class Round {
   }
 
   /** Adds the next record, and returns what has to be sent of it. */
-  add(source: LogRecord, protocol: Protocol): Piece[] {
+  add(source: LogRecord, protocol: ProtocolChoice): Piece[] {
     const { offset } = source;
     const part = partKeyOf(source);
     this.#end = offset + 1;
@@ -60,7 +60,8 @@ export class Round {
       }
       let known: SeriesOrder | undefined;
       const order = (): SeriesOrder => (known ??= orderOf(hashesOf(body)));
-      const piece = this.#inherited.covers(offset) ? this.#withoutAccepted(whole, order()) : whole;
+      const isCovered = this.#inherited.covers(offset) && body.isClassic !== true;
+      const piece = isCovered ? this.#withoutAccepted(whole, order()) : whole;
       if (piece !== undefined) this.#records.push({ offset, part, share: piece.share, order });
       return piece ?? [];
     });
@@ -105,8 +106,12 @@ export class Round {
   /**
    * Returns what has been accepted, or `undefined` if that is too scattered. Refused samples are gaps too, because they
    * reach `rejects` only when the round ends.
+   *
+   * A round with classic series has no progress. The next owner may send their histograms as they are, and would look
+   * those up by other hashes.
    */
   progress(): Progress | undefined {
+    if (this.#hasClassic) return undefined;
     const gaps = gapsOf(this.#records);
     const leftOut = this.dropped.reduce((most, counts) => Math.max(most, leftOutBy(counts)), 0);
     return gaps && new Progress(this.#end, gaps, leftOut).union(this.#inherited);
@@ -125,10 +130,11 @@ export class Round {
   }
 
   /** Returns `undefined` if the record cannot be sent. */
-  #prepare(record: LogRecord, protocol: Protocol): readonly Body[] | undefined {
+  #prepare(record: LogRecord, protocol: ProtocolChoice): readonly Body[] | undefined {
     const prepared = this.#preparer.prepare(record, protocol);
     if (prepared.ok) {
       this.dropped.push(prepared.dropped);
+      this.#hasClassic ||= prepared.bodies.some(({ isClassic }) => isClassic === true);
       return prepared.bodies;
     }
     const { reason, detail, samples } = prepared;
@@ -146,8 +152,7 @@ export class Round {
 }
 
 function leftOutBy(counts: Prepared['dropped']): number {
-  if ((counts['native-histograms-disabled'] ?? counts['native-histograms-not-in-format'] ?? 0) > 0) return LEFT_OUT.all;
-  return (counts['custom-buckets-on-1.0'] ?? 0) > 0 ? LEFT_OUT.customBuckets : LEFT_OUT.none;
+  return (counts['native-histograms-disabled'] ?? 0) > 0 ? LEFT_OUT.all : LEFT_OUT.none;
 }
 
 /** A label with ever new values would otherwise cost a reject for each series. */

@@ -2,6 +2,7 @@ import type { LogRecord } from '@tandem/log';
 import { inTurn } from '@tandem/runtime/time';
 
 import { unexplained } from '../verdict.ts';
+import { byProtocol } from './by-protocol.ts';
 import { concurrently } from './concurrently.ts';
 import type { Content } from './after-failure.ts';
 import type { Delivery, DeliveryOptions, Setback } from './delivery.ts';
@@ -59,7 +60,7 @@ export class ShardSender {
 
   /** @throws {InterruptedError} */
   async send(pieces: readonly Piece[]): Promise<void> {
-    await this.#sendInSize(pieces, 'samples');
+    await this.#sendInSize(byProtocol(pieces), 'samples');
     if (this.#withheld.length > 0) await this.#sendWithheld();
   }
 
@@ -68,7 +69,8 @@ export class ShardSender {
     let size = sizeOf([]);
     for (const piece of pieces.flatMap((whole) => this.#cutToSize(whole))) {
       size = add(size, sizeOf([piece]));
-      if (request.length > 0 && !fits(size, this.#options.limits.request)) {
+      const joins = request[0]?.protocol === piece.protocol && fits(size, this.#options.limits.request);
+      if (request.length > 0 && !joins) {
         await this.#settle(request, depth);
         request = [];
         size = sizeOf([piece]);
@@ -236,7 +238,7 @@ export class ShardSender {
 
   /** Returns a setback if smaller requests might succeed. Otherwise the pieces are settled. */
   async #request(pieces: readonly Piece[], parent?: Setback, known?: Content): Promise<Setback | undefined> {
-    const { round, checkpoint, delivery, limits, aside, observer } = this.#options;
+    const { round, checkpoint, delivery, limits, aside, observer, target } = this.#options;
     if (limits.protocol === 'v1' && pieces.some(({ protocol }) => protocol === 'v2')) {
       const converted = pieces.flatMap((piece) => (piece.protocol === 'v1' ? piece : round.toV1(piece)));
       await this.#sendInSize(converted, 'samples');
@@ -264,7 +266,8 @@ export class ShardSender {
       return undefined;
     }
     if (verdict.kind === 'stuck') return verdict;
-    observer.refused(verdict.stored);
+    // A store that was only asked for 2.0 has refused no samples.
+    if (verdict.kind !== 'needs-1.0' || !target.negotiates) observer.refused(verdict.stored);
     if (verdict.kind === 'needs-1.0') {
       limits.fallBack(verdict.detail);
       return this.#request(pieces);

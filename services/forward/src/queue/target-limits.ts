@@ -1,8 +1,7 @@
-import type { Protocol } from '@tandem/remote-write';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { Target } from '../config/target.ts';
-import type { Body } from '../prepare/preparer.ts';
+import type { Body, ProtocolChoice } from '../prepare/preparer.ts';
 import type { Size } from './piece.ts';
 
 const MAX_REQUEST_BYTES = 4 * 1_048_576;
@@ -17,7 +16,7 @@ export class TargetLimits {
   readonly #target: Omit<Target, 'transport'>;
   readonly #logger: Logger;
   readonly #now: () => number;
-  #protocol: Protocol;
+  #protocol: ProtocolChoice;
   #learned: { readonly bytes: number; readonly atMs: number } | undefined;
   #suspected: { readonly bytes: number; readonly atMs: number } | undefined;
 
@@ -25,10 +24,10 @@ export class TargetLimits {
     this.#target = target;
     this.#logger = logger;
     this.#now = now;
-    this.#protocol = target.protocol;
+    this.#protocol = target.negotiates ? 'as-needed' : target.protocol;
   }
 
-  get protocol(): Protocol {
+  get protocol(): ProtocolChoice {
     return this.#protocol;
   }
 
@@ -65,9 +64,14 @@ export class TargetLimits {
   fallBack(detail: string): void {
     if (this.#protocol === 'v1') return;
     this.#protocol = 'v1';
-    this.#logger.warn(
-      { target: this.#target.name, detail },
-      'store does not support remote write 2.0; sending 1.0 until the next restart',
-    );
+    const fields = { target: this.#target.name, detail };
+    if (this.#target.negotiates) this.#logger.info(fields, 'store does not take remote write 2.0, so it gets 1.0');
+    else this.#logger.warn(fields, 'store does not support remote write 2.0; sending 1.0 until the next restart');
+  }
+
+  /** Ends the fallback of a target that negotiates. */
+  resumeV2(): void {
+    this.#protocol = 'as-needed';
+    this.#logger.info({ target: this.#target.name }, 'store takes remote write 2.0 now');
   }
 }

@@ -184,8 +184,8 @@ export class Site {
     const log = Object.assign(new MemoryLog(this.storage), { layoutStarts: () => Promise.resolve([0]) });
     const send: WriteClient['send'] = ({ protocol, body }) => {
       if (this.isStoreDown || instance.isDead) return Promise.resolve(FAILED);
-      store.write(protocol, body);
-      return Promise.resolve({ outcome: 'delivered', status: 204 });
+      const written = { samples: store.write(protocol, body), histograms: 0, exemplars: 0 };
+      return Promise.resolve({ outcome: 'delivered', status: 204, written });
     };
     const join: MemoryLog['join'] = async (request) => {
       if (request.group === aggregatorGroup('', target.name) && this.aggregatorJoinMs > 0)

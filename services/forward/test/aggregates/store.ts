@@ -29,9 +29,14 @@ export class QueryStore {
   readonly #series = new Map<string, Stored>();
   #newestMs = 0;
 
-  write(protocol: Protocol, body: Uint8Array): void {
+  /** Returns the number of samples in the body. */
+  write(protocol: Protocol, body: Uint8Array): number {
     let labels: Labels = {};
-    const add = (point: Point): void => this.add(labels, point);
+    let count = 0;
+    const add = (point: Point): void => {
+      count++;
+      this.add(labels, point);
+    };
     inflate(body, Infinity, (data) =>
       readSamples(protocol, data, {
         series: (_high, _low, read) => {
@@ -46,6 +51,7 @@ export class QueryStore {
         },
       }),
     );
+    return count;
   }
 
   add(labels: Labels, point: Point): void {

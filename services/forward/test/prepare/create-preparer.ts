@@ -12,7 +12,7 @@ export function createPreparer(
 ): Preparer {
   const target = {
     queue: { sampleAgeLimitMs: 0 },
-    tenancy: { isInRequest: false, label: undefined, ids: new Map(), only: undefined, isMergeMeant: false },
+    tenancy: { isInRequest: false, label: undefined, ids: new Map(), only: undefined },
     relabelingOf: () => undefined,
     metadata: METADATA,
     sendExemplars: true,

@@ -161,17 +161,17 @@ describe('a 2.0 record with everything', () => {
     expect(counts).toEqual({ samples: 2, dropped: {} });
   });
 
-  it('has what 1.0 cannot carry counted', () => {
-    expect(sent(createPreparer(), record, 'v1')).toEqual({
-      requests: [{ timeseries: [{ labels, samples, exemplars }] }, { metadata: [family] }],
-      samples: 1,
-      dropped: { 'custom-buckets-on-1.0': 1, 'start-timestamp-on-1.0': 1 },
+  it('has classic series in 1.0, and its start timestamps counted', () => {
+    expect(sent(createPreparer(), record, 'v1')).toMatchObject({
+      requests: [{ timeseries: [{ labels, samples, exemplars }] }, {}, { metadata: [family] }],
+      samples: 5,
+      dropped: { 'start-timestamp-on-1.0': 1 },
     });
   });
 
   it.each([
-    [true, [2, 1, 2]],
-    [false, [1, 1, 1]],
+    [true, [3, 2, 3]],
+    [false, [2, 2, 2]],
   ])('repeats its metadata each interval if send is %s', (send, requests) => {
     const preparer = createPreparer({ metadata: { ...METADATA, send, sendIntervalMs: 1000 } });
     expect(

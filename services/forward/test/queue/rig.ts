@@ -56,6 +56,8 @@ export class Rig {
   readonly logged: Record<string, unknown>[] = [];
   readonly metrics = createMetrics({ version: 'test', processMetrics: false });
   readonly forwarder: TargetForwarder;
+  /** The topic whose partition the next start claims. */
+  topic = SOURCE.topic;
   progress: string | undefined;
   /** The most records that were read but not committed. */
   maxUncommitted = 0;
@@ -73,7 +75,8 @@ export class Rig {
   /** `config` has the keys of a target in the configuration file. */
   constructor(config: object = {}) {
     const url = 'http://127.0.0.1/';
-    const { targets } = forwardSection.parse({ targets: [{ name: 'vm', url, ...config }] });
+    const place = 'kafka' in config ? {} : { url };
+    const { targets } = forwardSection.parse({ targets: [{ name: 'vm', ...place, ...config }] });
     const [target] = targets.map(targetSettings);
     if (target === undefined) throw new Error('the rig has no target');
     const log = (fields: object, message: string): void => void this.logged.push({ ...fields, message });
@@ -102,7 +105,8 @@ export class Rig {
       groupPrefix: '',
       settings: {
         targets: [],
-        topics: { sources: [SOURCE.topic], rejects: 'rejects' },
+        topics: { sources: [SOURCE.topic], rollups: 'rollups', rejects: 'rejects' },
+        defaultTenant: 't',
         commitIntervalMs: 1000,
         retention: { timeMs: 3_600_000, bytes: undefined },
         maxRecordBytes: 1 << 20,
@@ -161,8 +165,8 @@ export class Rig {
       this.progress = progress;
       this.rejects.push(...outputs.map((output) => this.#withValue(decodeReject(output))));
     };
-    const { position, progress } = this;
-    return this.forwarder.forwardClaim({ ...SOURCE, position, progress, signal, commit }, selection);
+    const { topic, position, progress } = this;
+    return this.forwarder.forwardClaim({ ...SOURCE, topic, position, progress, signal, commit }, selection);
   }
 
   /** Cuts off all requests and commits. */

@@ -86,13 +86,6 @@ it('sends the metadata of 1.0 to the default tenant alone', async () => {
   expect(rig.store.requests.map(({ tenant, samples }) => `${tenant} ${samples.length}`)).toEqual(['shop 1', 'rest 0']);
 });
 
-it('warns that the equal series of two writers become one', async () => {
-  const rig = new Rig(routed());
-  for (const writer of ['east', 'west']) rig.appendFor(writer, [['up', 1]]);
-  await rig.drain();
-  expect(rig.logged).toMatchObject([{ tenants: 'east,west', remedy: expect.stringMatching(/^Add "tenant_label/u) }]);
-});
-
 describe('a value that is no tenant', () => {
   it.each(['a|b', '..', 'a/b', 'a\r\nb', 'a b', 'é', 'x'.repeat(151)])('is not sent, but kept: %j', async (value) => {
     const { rig, stored } = await forward(routed(), [`a@${value}`, 'b@shop']);

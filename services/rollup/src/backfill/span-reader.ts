@@ -1,3 +1,4 @@
+import { TENANT_LABEL } from '@tandem/alertmanager';
 import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 import { labelsKey } from '@tandem/promql';
 import type { TimeRange } from '@tandem/promql/window';
@@ -72,12 +73,24 @@ export class SpanReader {
     if (query === undefined) return undefined;
     const range = { fromMs: toMs - steps.intervalMs, toMs };
     const labelsOf = ({ labels }: StoreSeries): readonly Label[] => this.#asRecorded(selection, labels);
-    const own = (await store.samples(text, range)).map(labelsOf);
+    const own = this.#ofTenant(await store.samples(text, range)).map(labelsOf);
     const evaluated = own.length === 0 ? [] : (await store.evaluate(query, steps, range)).map(labelsOf);
     const known = new Set(evaluated.flatMap((labels) => labels.map(({ name }) => name)));
     const stored = own.find((labels) => labels.some(({ name }) => !known.has(name)));
     const [computed] = evaluated;
     return stored && computed && { stored, computed };
+  }
+
+  /**
+   * Returns the tenant's results without the label that names it. A store that does not keep tenants apart has the
+   * results of all, and those without that label are the default tenant's.
+   */
+  #ofTenant(results: readonly StoreSeries[]): readonly StoreSeries[] {
+    const tenantOf = ({ labels }: StoreSeries): string | undefined =>
+      labels.find(({ name }) => name === TENANT_LABEL)?.value;
+    const own = results.filter((series) => tenantOf(series) === this.#options.tenant);
+    if (own.length === 0) return results.filter((series) => tenantOf(series) === undefined);
+    return own.map((series) => ({ ...series, labels: without(series.labels, [TENANT_LABEL]) }));
   }
 
   #asRecorded({ kind, recordedAs }: ComputedSelection, stored: readonly Label[]): readonly Label[] {
@@ -93,14 +106,14 @@ export class SpanReader {
     const { intervalMs } = steps;
     const asRecorded = (stored: readonly Label[]): readonly Label[] => this.#asRecorded(selection, stored);
     const around = { fromMs: span.fromMs - intervalMs, toMs: span.toMs + intervalMs };
-    const own = usesRecorded ? this.#relabel(await store.samples(text, around), asRecorded) : [];
+    const own = usesRecorded ? this.#relabel(this.#ofTenant(await store.samples(text, around)), asRecorded) : [];
     const missing = stepsWithout(own, stepsIn(span, steps), intervalMs);
     // The step before shows which series end at the first one.
     const range = { fromMs: (missing[0] ?? 0) - intervalMs - 1, toMs: missing.at(-1) ?? 0 };
     const evaluated =
       missing.length === 0 || query === undefined
         ? []
-        : this.#relabel(await store.evaluate(query, steps, range), asRecorded);
+        : this.#relabel(this.#ofTenant(await store.evaluate(query, steps, range)), asRecorded);
     const merged = new Map<string, { readonly labels: readonly Label[]; readonly entries: Entry[] }>();
     const add = ({ labels }: StoreSeries, entries: readonly Entry[]): void => {
       const inSpan = entries.filter(([timeMs]) => timeMs > span.fromMs && timeMs <= span.toMs);

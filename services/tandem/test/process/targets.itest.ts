@@ -104,7 +104,7 @@ function changes(driver: 'embedded' | 'kafka'): void {
   test('a new store under the first name starts from now, also if it is down at first', async () => {
     const targets = [
       { name: 'old', url: first.url },
-      { name: 'default', url: second.url, start_from: 'now' },
+      { name: 'default', url: second.url },
     ];
     const { settings } = contextOf(targets);
     second.answer = () => 503;
@@ -137,12 +137,15 @@ function changes(driver: 'embedded' | 'kafka'): void {
     expect(await arrived(first, 'refused')).toEqual(['refused']);
   });
 
-  test('a new one starts from a time, or else from the oldest record', async () => {
+  test('a new one starts from a time or from the oldest record if it says so', async () => {
     const written = Date.now();
     await until(() => Date.now() > written, { what: 'the next millisecond' });
     const time = new Date().toISOString();
     await write('f');
-    await start({ name: 'timed', url: `${first.url}?2`, start_from: time }, { name: 'all', url: `${second.url}?2` });
+    await start(
+      { name: 'timed', url: `${first.url}?2`, start_from: time },
+      { name: 'all', url: `${second.url}?2`, start_from: 'oldest' },
+    );
     expect(await arrived(first, 'f')).toEqual(['f']);
     expect(await arrived(second, 'f')).toEqual(['refused', 'a', 'b', 'c', 'd', 'e', 'f']);
   });

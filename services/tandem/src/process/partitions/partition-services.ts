@@ -56,6 +56,7 @@ export function forwardParts(options: PartitionOptions, withRollups?: boolean): 
     logger: logger.child({ component: 'forward' }),
     metrics,
     userAgent: `tandem/${version}`,
+    startedAtMs: Date.now() - Math.ceil(process.uptime() * 1000),
     now: Date.now,
   });
   return {

@@ -1,0 +1,239 @@
+import { describe, expect, it } from '@jest/globals';
+import type { HistogramMessage } from '@tandem/prometheus/histogram';
+import { HEADER } from '@tandem/records';
+import { compress, decode, decompress, encode, type Protocol, type SeriesInput } from '@tandem/remote-write';
+import type { WriteOutcome } from '@tandem/remote-write/client';
+
+import { pass, Rig, scrape, useFakeClock } from './queue/rig.ts';
+import { FAILED, type Received } from './queue/store.ts';
+
+useFakeClock();
+
+const TAKEN: WriteOutcome = { outcome: 'delivered', status: 204 };
+/** It has two observations up to 1, none up to 2.5, and one above. */
+const CUSTOM: HistogramMessage = {
+  countFloat: 3,
+  sum: 7,
+  schema: -53,
+  zeroThreshold: 0,
+  negativeSpans: [],
+  negativeDeltas: [],
+  negativeCounts: [],
+  positiveSpans: [
+    { offset: 0, length: 1 },
+    { offset: 1, length: 1 },
+  ],
+  positiveDeltas: [],
+  positiveCounts: [2, 1],
+  resetHint: 0,
+  customValues: [1, 2.5],
+};
+const EXPONENTIAL: HistogramMessage = { ...CUSTOM, schema: 0, customValues: [] };
+const labels = [{ name: '__name__', value: 'wait' }];
+
+function classicAt(time: number, value?: string): string[] {
+  const values = { 'bucket,1.0': 2, 'bucket,2.5': 2, 'bucket,+Inf': 3, sum: 7, count: 3 };
+  return Object.entries(values).map(([name, own]) => `wait_${name} ${value ?? own} at ${time}`);
+}
+
+function appendSeries(rig: Rig, series: SeriesInput, protocol: Protocol = 'v2'): void {
+  rig.append([['wait', 1]], protocol, { value: compress(encode(protocol, [series])) });
+}
+
+function appendHistogram(rig: Rig, timestampMs: number, message = CUSTOM, protocol: Protocol = 'v2'): void {
+  appendSeries(rig, { labels, samples: [], histograms: [{ message, timestampMs }] }, protocol);
+}
+
+function linesOf({ protocol, body }: Received): string[] {
+  const inflated = decompress(body, Infinity);
+  const decoded = inflated.ok ? decode(protocol, inflated.data) : inflated;
+  if (!decoded.ok) throw new Error(decoded.problem.message);
+  return decoded.series.flatMap((series) => {
+    const name = series.labels.map(({ value }) => value).join();
+    return [
+      ...series.samples.map(({ value, stale, timestampMs }) => `${name} ${stale ? 'stale' : value} at ${timestampMs}`),
+      ...series.histogramTimestampsMs.map((time) => `${name} native in ${protocol} at ${time}`),
+    ];
+  });
+}
+
+/** A store that takes 1.0, and also 2.0 unless `toVersion2` gives it another answer. */
+interface Receiver {
+  readonly stored: string[];
+  toVersion2: WriteOutcome | undefined;
+}
+
+function receiverOf(rig: Rig, toVersion2?: WriteOutcome): Receiver {
+  const receiver: Receiver = { stored: [], toVersion2 };
+  rig.store.answer = (request) => {
+    if (request.protocol === 'v2' && receiver.toVersion2 !== undefined) return receiver.toVersion2;
+    const lines = linesOf(request);
+    receiver.stored.push(...lines);
+    return { ...TAKEN, written: { samples: lines.length, histograms: 0, exemplars: 0 } };
+  };
+  return receiver;
+}
+
+const WITHOUT_VERSION_2: readonly WriteOutcome[] = [
+  TAKEN,
+  { outcome: 'refused', status: 415, message: 'unknown content type' },
+  { outcome: 'refused', status: 400, message: 'cannot decode', text: 'cannot decode' },
+  FAILED,
+];
+
+describe('a store with only a URL', () => {
+  it('gets custom buckets in 2.0 if it takes that, and the series of 1.0 senders in one request of 1.0', async () => {
+    const rig = new Rig();
+    const { stored } = receiverOf(rig);
+    for (const time of [1, 2]) {
+      rig.append(scrape(1, time));
+      appendHistogram(rig, time);
+    }
+    await rig.drain();
+    expect(stored).toEqual(['m0 1 at 1', 'm0 1 at 2', 'wait native in v2 at 1', 'wait native in v2 at 2']);
+    expect(rig.store.requests.map(({ protocol }) => protocol)).toEqual(['v1', 'v2', 'v2']);
+  });
+
+  it('gets a series in order if it comes in both protocols', async () => {
+    const rig = new Rig();
+    const { stored } = receiverOf(rig);
+    appendHistogram(rig, 1);
+    rig.append(scrape(1, 1), 'v1');
+    rig.append(scrape(1, 2), 'v2');
+    rig.append(scrape(1, 3), 'v1');
+    await rig.drain();
+    expect(stored.slice(1)).toEqual(['m0 1 at 1', 'm0 1 at 2', 'm0 1 at 3']);
+  });
+
+  it('sees no 2.0 request while 1.0 carries everything', async () => {
+    const rig = new Rig();
+    const { stored } = receiverOf(rig);
+    appendHistogram(rig, 1, EXPONENTIAL);
+    await rig.drain();
+    expect([stored, rig.store.requests.length]).toEqual([['wait native in v1 at 1'], 1]);
+  });
+
+  it.each(WITHOUT_VERSION_2)(
+    'gets classic series, and no sample in 2.0, if it answers that with $status',
+    async (answer) => {
+      const rig = new Rig();
+      const { stored } = receiverOf(rig, answer);
+      appendHistogram(rig, 1);
+      appendSeries(rig, { labels, samples: [{ value: NaN, stale: true, timestampMs: 2 }] });
+      await rig.drain();
+      expect([stored, rig.rejects]).toEqual([[...classicAt(1), ...classicAt(2, 'stale')], []]);
+      expect(rig.store.requests.filter(({ protocol }) => protocol === 'v2').flatMap(linesOf)).toEqual([]);
+    },
+  );
+
+  it.each([...WITHOUT_VERSION_2, { ...TAKEN, written: { samples: 0, histograms: 0, exemplars: 0 } }])(
+    'loses nothing if it is swapped for one that answers 2.0 with $status',
+    async (answer) => {
+      const rig = new Rig();
+      const receiver = receiverOf(rig);
+      appendHistogram(rig, 1);
+      await rig.drain();
+      receiver.toVersion2 = answer;
+      appendHistogram(rig, 2);
+      await rig.drain();
+      expect([receiver.stored, rig.rejects]).toEqual([['wait native in v2 at 1', ...classicAt(2)], []]);
+    },
+  );
+
+  it('is not taken for a store without 2.0 while it is down', async () => {
+    const rig = new Rig();
+    const { stored } = receiverOf(rig);
+    const { answer } = rig.store;
+    rig.store.answer = (request) => (rig.store.requests.length < 8 ? FAILED : answer(request));
+    appendHistogram(rig, 1);
+    await rig.drain();
+    expect(stored).toEqual(['wait native in v2 at 1']);
+  });
+
+  it('gets 2.0 again some time after it has learned it', async () => {
+    const rig = new Rig();
+    const receiver = receiverOf(rig, TAKEN);
+    for (const time of [1, 2, 3]) {
+      appendHistogram(rig, time);
+      await rig.drain();
+      receiver.toVersion2 = undefined;
+      await pass(600_000);
+    }
+    expect(receiver.stored).toEqual([...classicAt(1), ...classicAt(2), 'wait native in v2 at 3']);
+  });
+
+  it.each([
+    [undefined, ['wait native in v2 at 1']],
+    [TAKEN, classicAt(1)],
+  ])('gets the custom buckets of a rule in a form that it takes', async (toVersion2, expected) => {
+    const rig = new Rig();
+    const { stored } = receiverOf(rig, toVersion2);
+    rig.topic = 'rollups';
+    appendHistogram(rig, 1, CUSTOM, 'v1');
+    await rig.drain();
+    expect(stored).toEqual(expected);
+  });
+});
+
+describe('classic series', () => {
+  const V1 = { protobuf_message: 'prometheus.WriteRequest' };
+
+  it.each([V1, { kafka: { topic: 'out', format: 'remote_write' } }, { kafka: { topic: 'out' } }])(
+    'stand for custom buckets with %j',
+    async (config) => {
+      const rig = new Rig(config);
+      const { stored } = receiverOf(rig);
+      appendHistogram(rig, 1);
+      await rig.drain();
+      expect([stored, rig.store.requests.length]).toEqual([classicAt(1), 1]);
+    },
+  );
+
+  it('end when their bound is gone', async () => {
+    const rig = new Rig(V1);
+    const { stored } = receiverOf(rig);
+    appendHistogram(rig, 1);
+    appendHistogram(rig, 2, { ...CUSTOM, customValues: [1, 5] });
+    await rig.drain();
+    expect(stored.filter((line) => line.includes('stale'))).toEqual(['wait_bucket,2.5 stale at 2']);
+  });
+
+  it.each(['v1', 'v2'] as const)('stand for exponential buckets of %s in a topic of single samples', async (from) => {
+    const rig = new Rig({ kafka: { topic: 'out' } });
+    const { stored } = receiverOf(rig);
+    appendHistogram(rig, 1, EXPONENTIAL, from);
+    await rig.drain();
+    const buckets = ['0.5 0', '1.0 2', '2.0 2', '4.0 3', '+Inf 3'].map((each) => `wait_bucket,${each} at 1`);
+    expect(stored).toEqual([...buckets, 'wait_sum 7 at 1', 'wait_count 3 at 1']);
+  });
+
+  it('are not lost if forward crashes between their requests', async () => {
+    const queue_config = { max_samples_per_send: 2 };
+    const rig = new Rig({ ...V1, queue_config });
+    rig.store.answer = () => (rig.store.requests.length > 1 ? FAILED : TAKEN);
+    appendHistogram(rig, 1);
+    void rig.start();
+    await pass(10_000);
+    expect([rig.position, rig.progress]).toEqual([0, undefined]);
+    rig.crash();
+  });
+});
+
+describe('late samples that a store refuses', () => {
+  it('take no other sample of their series along, and cost few requests', async () => {
+    const rig = new Rig();
+    const rounds = 20;
+    void rig.start();
+    for (let time = 100; time < 100 + rounds; time++) {
+      rig.append(scrape(50, time));
+      const late = rig.append(scrape(50, time - 50));
+      rig.records[late.offset] = { ...late, headers: { ...late.headers, [HEADER.outOfOrder]: 'true' } };
+      await pass(6000);
+    }
+    rig.crash();
+    expect(rig.store.samples).toHaveLength(50 * rounds);
+    const onTime = rig.store.requests.filter(({ samples }) => samples.some(([, time]) => time >= 100));
+    expect(onTime).toHaveLength(rounds);
+    expect(rig.store.requests.length).toBeLessThan(300 + 10 * rounds);
+  });
+});
