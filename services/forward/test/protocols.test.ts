@@ -189,6 +189,18 @@ describe('classic series', () => {
     },
   );
 
+  it('end as far as they are known if a stale marker is the first that forward sees of them', async () => {
+    const rig = new Rig(V1);
+    const { stored } = receiverOf(rig);
+    const series = { labels, samples: [], histograms: [{ message: CUSTOM, timestampMs: 1 }] };
+    const body = Buffer.from(encode('v2', [series]));
+    const sum = Buffer.from(Float64Array.of(CUSTOM.sum).buffer);
+    body.writeBigUInt64LE(0x7ff0000000000002n, body.indexOf(sum));
+    rig.append([['wait', 1]], 'v2', { value: compress(body) });
+    await rig.drain();
+    expect(stored).toEqual(classicAt(1, 'stale').slice(2));
+  });
+
   it('end when their bound is gone', async () => {
     const rig = new Rig(V1);
     const { stored } = receiverOf(rig);

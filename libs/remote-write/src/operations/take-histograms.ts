@@ -49,18 +49,16 @@ export function takeHistograms(protocol: Protocol, data: Uint8Array, options: Ta
       let labels: readonly Label[] | undefined;
       for (let index = 0; index < items.length; index++) {
         item.moveTo(index);
-        if (!item.stale && items.kind(index) !== NATIVE) continue;
+        const message = items.kind(index) === NATIVE ? readHistogram(walker.cursor, items.from(index)) : undefined;
+        if (message === undefined && !item.stale) continue;
         const key = `${high} ${low}`;
-        const message = item.stale ? undefined : readHistogram(walker.cursor, items.from(index));
-        const isWanted =
-          message === undefined
-            ? keys.has(key) || options.wasTaken(key)
-            : options.exponential || message.schema === CUSTOM_BUCKETS;
-        if (!isWanted && !(options.exponential && items.kind(index) === NATIVE)) continue;
+        const hasWantedBuckets = message !== undefined && (options.exponential || message.schema === CUSTOM_BUCKETS);
+        const endsTaken = item.stale && (keys.has(key) || options.wasTaken(key));
+        if (!hasWantedBuckets && !endsTaken) continue;
         labels ??= decodeLabels(walker);
         keys.add(key);
         indexes.push(passed + index);
-        taken.push({ key, labels, timestampMs: items.time(index), message });
+        taken.push({ key, labels, timestampMs: items.time(index), message: item.stale ? undefined : message });
       }
       passed += items.length;
     }

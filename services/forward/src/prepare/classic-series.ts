@@ -54,7 +54,7 @@ export class ClassicSeries {
       samples: [{ timestampMs, value: value ?? NaN, stale: value === undefined }],
     });
     const buckets = message === undefined ? new Map<string, number>() : bucketsOf(message);
-    const ended = (this.#bounds.get(id)?.split(' ') ?? []).filter((bound) => !buckets.has(bound));
+    const ended = (this.#bounds.get(id)?.split(' ') ?? [INFINITE]).filter((bound) => !buckets.has(bound));
     this.#bounds.delete(id);
     if (message !== undefined) this.#bounds.set(id, [...buckets.keys()].join(' '));
     return [
