@@ -45,6 +45,7 @@ export function forwardSettings(config: TandemConfig, withRollups = forwardsRoll
       rollups,
       rejects: topicName(stream.kafka.topic_prefix, 'rejects'),
     },
+    defaultTenant: ingest.default_tenant,
     logAccess: stream.driver === 'kafka' ? stream.kafka : undefined,
     aggregation: {
       topics: {
