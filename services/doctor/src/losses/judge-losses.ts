@@ -85,6 +85,9 @@ function mayBeRepeat({ detail }: RejectRow): boolean {
   return detail.startsWith(MAYBE_REPEAT);
 }
 
+/** Dedup has kept these samples back only because they came late. */
+const LATE_REASONS: readonly string[] = ['out-of-order', 'too-late'];
+
 /** A store may have kept a part of a request that it refused, so the samples are an upper bound. */
 function rejectLosses(evidence: LossEvidence): readonly Loss[] {
   const { rejects, nowMs } = evidence;
@@ -101,11 +104,11 @@ function rejectLosses(evidence: LossEvidence): readonly Loss[] {
           )}`
         : '';
       const fate = target === null ? `could not be processed by ${by}` : `did not get into ${target}`;
-      const retry = ' "tandem rejects retry" sends them again.';
+      const canRetry = target !== null || rows.some(({ reason }) => LATE_REASONS.includes(reason));
       return {
         what: `${plural(rows.length, 'record')}${size} ${fate} (${listed(rows.map(({ reason }) => reason))})`,
         agoMs: nowMs - Math.max(...rows.map(({ rejectedAtMs }) => rejectedAtMs)),
-        remedy: `"tandem rejects list" says why.${target === null ? '' : retry}`,
+        remedy: `"tandem rejects list" says why.${canRetry ? ' "tandem rejects retry" sends them again.' : ''}`,
         link: '#/system/rejects',
       };
     },

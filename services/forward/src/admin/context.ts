@@ -11,6 +11,10 @@ import type { ResendContext } from '../replay/resender.ts';
 /** The keys of `tandem.yaml` that the commands and views read. */
 export interface ForwardConfig extends StreamConfig {
   readonly ingest: { readonly max_decoded_size: number; readonly max_future: number };
+  readonly dedup: {
+    readonly replica_label: string;
+    readonly overrides: readonly { readonly tenant: string; readonly replica_label?: string | undefined }[];
+  };
   readonly log: { readonly format: LogFormat };
 }
 
@@ -34,7 +38,7 @@ export function registryOf(log: ProgressReader, { stream }: StreamConfig): Promi
 }
 
 export function resendContext(
-  { stream }: StreamConfig,
+  { stream, dedup }: ForwardConfig,
   version: string,
   parts: Pick<ResendContext, 'log' | 'logger' | 'signal' | 'settings'>,
 ): ResendContext {
@@ -43,6 +47,9 @@ export function resendContext(
     ...parts,
     replayableFromMs: usage && replayableFromMs(usage, stream.kafka.topic_prefix),
     groupPrefix: stream.kafka.topic_prefix,
+    replicaLabelOf: (tenant) =>
+      dedup.overrides.find((own) => own.tenant === tenant && own.replica_label !== undefined)?.replica_label ??
+      dedup.replica_label,
     logger: throttleLogger(parts.logger, { now: Date.now }),
     userAgent: `tandem/${version}`,
     now: Date.now,

@@ -14,6 +14,8 @@ export interface ResendContext {
   readonly replayableFromMs?: number | undefined;
   readonly groupPrefix: string;
   readonly settings: ForwardSettings;
+  /** Returns the replica label that the configuration gives a tenant. */
+  readonly replicaLabelOf: (tenant: string) => string;
   readonly logger: Logger;
   readonly userAgent: string;
   /** Wall clock, Unix ms. */

@@ -125,7 +125,7 @@ function Details(reject: RejectDetails): JSX.Element {
       <FactList
         facts={[
           ['Reason', <Reason {...reject} />],
-          ['By', target === null ? `${by}, so it is not fit for any store` : `store ${target}`],
+          ['By', target === null ? `${by}, before any store got it` : `store ${target}`],
           ['Rejected', <ClockTime timeMs={rejectedAtMs} />],
           ['Retried', retriedAtMs === null ? 'not yet' : <ClockTime timeMs={retriedAtMs} />],
           ['Tenant', tenant ?? UNKNOWN],

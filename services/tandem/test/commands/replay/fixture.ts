@@ -17,6 +17,8 @@ export interface Sample {
 /** A remote-write 1.0 target that records what it accepts. */
 export class Store {
   readonly samples: Sample[] = [];
+  /** The names of all labels that it has been sent. */
+  readonly labelNames = new Set<string>();
   /** Chooses the status of a request. */
   answer: (samples: readonly Sample[]) => number = () => 204;
   readonly #server = createServer((request, response) => {
@@ -43,6 +45,7 @@ export class Store {
     const inflated = decompress(body, 1 << 24);
     const decoded = inflated.ok ? decode('v1', inflated.data) : inflated;
     if (!decoded.ok) throw new Error(decoded.problem.message);
+    for (const { name } of decoded.series.flatMap(({ labels }) => labels)) this.labelNames.add(name);
     const received = decoded.series.flatMap(({ labels, samples }) =>
       samples.map(({ timestampMs }) => ({ name: labels[0]?.value ?? '', timestampMs })),
     );

@@ -10,7 +10,8 @@ import {
 } from '@tandem/forward/replay';
 import { topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { rejectRecord } from '@tandem/records';
+import { encodeSamplesHeaders, rejectRecord, type SamplesHeaders } from '@tandem/records';
+import { compress, encode } from '@tandem/remote-write';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { launchPrometheus, prometheus } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
@@ -45,7 +46,8 @@ afterEach(() => store.stop());
 function context(signal = new AbortController().signal): ResendContext {
   const config = configFromText(`forward: { targets: [{ name: store, ${targetKeys} }] }`);
   const fixed = { groupPrefix: PREFIX, logger: NO_LOGGER, userAgent: 'test', now: () => nowMs };
-  return { ...fixed, log: withActiveLayout(log, config), settings: forwardSettings(config), signal };
+  const replicaLabelOf = (): string => config.dedup.replica_label;
+  return { ...fixed, replicaLabelOf, log: withActiveLayout(log, config), settings: forwardSettings(config), signal };
 }
 
 /** Writes a sample of each cluster every 20 minutes. */
@@ -224,6 +226,47 @@ describe('a retry', () => {
     const encoded = rejectRecord.encode({ ...record, ...source, by, reason: 'refused', detail: '' }, 0);
     await log.append([{ topic: topic('rejects'), partition, key: null, ...encoded }]);
   }
+
+  /** Stores a late sample as dedup does, with the labels that its sender gave it. */
+  async function rejectLate(reason: string, labels: object, sender: Partial<SamplesHeaders>): Promise<void> {
+    const named = Object.entries({ __name__: 'late', ...labels }).map(([name, value]) => ({ name, value }));
+    const value = compress(encode('v1', [{ labels: named, samples: [{ timestampMs: T0, value: 1 }] }]));
+    const span = { minTimestampMs: T0, maxTimestampMs: T0 };
+    const body = { tenant: 't', protocol: '1.0', samples: 1, span, receivedAtMs: T0, downTargets: [] } as const;
+    const record = { key: null, value, headers: encodeSamplesHeaders({ ...body, ...sender }), timestampMs: T0 };
+    const source = { sourceTopic: topic('samples'), sourcePartition: 0, sourceOffset: 7 };
+    const encoded = rejectRecord.encode({ ...record, ...source, by: 'dedup', reason, detail: '' }, 100_000);
+    await log.append([{ topic: topic('rejects'), partition: 0, key: null, ...encoded }]);
+  }
+
+  const pair = { cluster: 'c', replica: 'a' };
+
+  test.each<[string, object, Partial<SamplesHeaders>]>([
+    ['out-of-order', { __replica__: 'a', zone: 'a' }, { pair }],
+    ['too-late', { prometheus_replica: 'a', zone: 'a' }, { pair }],
+    ['too-late', { pod: 'a', zone: 'a' }, { pair, replicaLabel: 'pod' }],
+    ['out-of-order', { zone: 'a' }, {}],
+  ])('sends a sample that dedup found %s once, without the replica in %j', async (reason, labels, sender) => {
+    await rejectLate(reason, labels, sender);
+    expect([await retry(), await retry(), minutesOf('late')]).toEqual([['delivered'], [], [0]]);
+    expect([...store.labelNames]).toEqual(['__name__', 'zone']);
+  });
+
+  test('sends a late sample to every store, and again only to one that has refused it', async () => {
+    const other = await new Store().start();
+    try {
+      targetKeys += ` }, { name: other, url: "${other.url}"`;
+      await rejectLate('out-of-order', { __replica__: 'a' }, { pair });
+      refuse('late');
+      expect(await retry()).toEqual([expect.stringMatching(/^partial/u)]);
+      expect(await open()).toMatchObject([{ target: 'store', samples: 1 }]);
+      refuse();
+      expect(await retry()).toEqual(['delivered']);
+      expect([store.samples.length, other.samples.length]).toEqual([1, 1]);
+    } finally {
+      other.stop();
+    }
+  });
 
   test('leaves a reject open until the target accepts it, and then never sends it again', async () => {
     await log.append([deduped('a', T0)]);
