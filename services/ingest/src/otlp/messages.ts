@@ -116,6 +116,8 @@ export interface HistogramPoint extends Distribution {
 export interface ExponentialPoint extends Distribution {
   readonly scale: number;
   readonly zeroCount: Int64;
+  /** It is 0 if the sender has set none. */
+  readonly zeroThreshold: number;
   readonly positive: Buckets | null;
   readonly negative: Buckets | null;
   readonly exemplars: readonly Exemplar[];

@@ -110,8 +110,8 @@ export const writeClassicHistogram: WritePoint<HistogramPoint> = (point, labels,
 
 const SCHEMA = { invalid: -5, highest: 8, customBuckets: -53 };
 
-/** Prometheus ignores the point's own threshold. */
-const ZERO_THRESHOLD = 1e-128;
+/** Prometheus gives this threshold to a point that has none. */
+const DEFAULT_ZERO_THRESHOLD = 1e-128;
 
 export const writeExponentialHistogram: WritePoint<ExponentialPoint> = (point, labels, moment, family) => {
   // A scale that is too low stays invalid, and must not pass for custom buckets.
@@ -121,7 +121,7 @@ export const writeExponentialHistogram: WritePoint<ExponentialPoint> = (point, l
   const indexOf = (index: number): number => Math.floor(index / merged) + 1;
   writeNative(point, labels, moment, family, {
     schema,
-    zeroThreshold: ZERO_THRESHOLD,
+    zeroThreshold: point.zeroThreshold > 0 ? point.zeroThreshold : DEFAULT_ZERO_THRESHOLD,
     zeroCount: toNumber(point.zeroCount),
     positive: countsOf(point.positive, indexOf),
     negative: countsOf(point.negative, indexOf),

@@ -116,7 +116,8 @@ export function randomRequest(random: Random, id: string): object {
     const sides = { positive: side(), negative: side() };
     const zeroCount = random.between(0, 2);
     const all = [zeroCount, ...sides.positive.bucketCounts, ...sides.negative.bucketCounts];
-    return { ...point(), ...totals(all), ...sides, scale, zeroCount, zeroThreshold: 0.5, exemplars: exemplars() };
+    // The point has no zero threshold, because Prometheus 3.15 ignores that.
+    return { ...point(), ...totals(all), ...sides, scale, zeroCount, exemplars: exemplars() };
   };
   const summary = (): object => ({
     ...point(),
