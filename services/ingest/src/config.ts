@@ -1,6 +1,6 @@
 import { tenantKeys } from '@tandem/access/config';
 import { relabelConfigs, relabelingOf } from '@tandem/remote-write/relabel-config';
-import { type ConfigOf, duration, section, size, unlisted } from '@tandem/runtime/config';
+import { type ConfigOf, derived, duration, section, size, unlisted } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import type { LimitSettings, TenantLimits } from './limits.ts';
@@ -8,6 +8,11 @@ import type { LimitSettings, TenantLimits } from './limits.ts';
 const DECODED_BYTES = 32 * 1_048_576;
 /** Remote write 2.0 and OTLP send a text once for many series, but later stages may copy it for each. */
 const MAX_EXPANSION = 8;
+
+/** Samples of ordinary size fill `DECODED_BYTES` before they are this many. */
+const MAX_SAMPLES = 2_000_000;
+/** OTLP is decoded into objects, so a data point takes far more memory than a sample of remote write. */
+const MAX_POINTS = 100_000;
 
 const count = (): z.ZodInt => z.int().min(1);
 const rate = (): z.ZodInt => z.int().min(0);
@@ -95,20 +100,18 @@ export const ingestSection = section({
     .describe(
       'Assigns a whole request to the cluster and replica of its first series, as the HA tracker does. Otherwise each series is assigned by its own labels.',
     ),
-  max_samples: count()
-    .default(100_000)
-    .describe(
-      'Maximum samples per request. The same limit applies to series, exemplars and metadata entries. Larger requests get 400.',
-    ),
+  max_samples: derived(count(), String(MAX_SAMPLES)).describe(
+    'Maximum samples per request. The same limit applies to series, exemplars, metadata entries and the data points of OTLP, for which the default is 100000. Larger requests get 400 or 413.',
+  ),
   max_labels: count()
-    .default(128)
+    .default(1024)
     .describe('Maximum labels per series. Series with more are dropped, and the request gets 400.'),
   max_label_name_length: size({ min: '1B' })
-    .default(1024)
-    .describe('Maximum label name length in UTF-8. Series that exceed it are dropped.'),
+    .default(65_536)
+    .describe('Maximum label name length in UTF-8. Series that exceed it are dropped, and the request gets 400.'),
   max_label_value_length: size({ min: '1B' })
-    .default(4096)
-    .describe('Maximum label value length in UTF-8. Series that exceed it are dropped.'),
+    .default(65_536)
+    .describe('Maximum label value length in UTF-8. Series that exceed it are dropped, and the request gets 400.'),
   max_samples_per_second: rate()
     .default(0)
     .describe(
@@ -125,7 +128,7 @@ export const ingestSection = section({
   max_tenants: rate()
     .default(10_000)
     .describe(
-      'Maximum active tenants per instance, not counting tenants named in this section. Further tenants get 429. A tenant is active until it has been silent for an hour. 0 means unlimited.',
+      'Maximum active tenants per instance, not counting tenants named in this section. Further tenants get 503. A tenant is active until it has been silent for an hour. 0 means unlimited.',
     ),
   relabel_configs: relabelConfigs.describe(
     'Relabeling rules for incoming series, as in Prometheus. They see the cluster and replica labels. What they drop never reaches the log.',
@@ -172,9 +175,11 @@ export function limitSettings(config: IngestConfig): LimitSettings {
 function resolveLimits(general: IngestConfig, override: Partial<IngestConfig['overrides'][number]> = {}): TenantLimits {
   const perCluster = override.max_series_per_cluster ?? general.max_series_per_cluster;
   const perTenant = override.max_series_per_tenant ?? general.max_series_per_tenant;
+  const maxSamples = override.max_samples ?? general.max_samples;
   return {
     seriesCaps: perCluster + perTenant === 0 ? undefined : { perCluster, perTenant },
-    maxSamples: override.max_samples ?? general.max_samples,
+    maxSamples: maxSamples ?? MAX_SAMPLES,
+    maxPoints: maxSamples ?? MAX_POINTS,
     maxLabels: override.max_labels ?? general.max_labels,
     maxNameBytes: override.max_label_name_length ?? general.max_label_name_length,
     maxValueBytes: override.max_label_value_length ?? general.max_label_value_length,

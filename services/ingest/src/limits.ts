@@ -12,6 +12,8 @@ export interface SeriesCaps {
 export interface TenantLimits extends SeriesLimits {
   /** Samples and histograms of one request. */
   readonly maxSamples: number;
+  /** Data points of one OTLP request. Without it, `maxSamples` applies. */
+  readonly maxPoints?: number;
   /** Sustained rate of samples and histograms per instance. 0 means unlimited. */
   readonly samplesPerSecond: number;
   /** This is absent if neither limit is set. */
@@ -60,7 +62,7 @@ export class ActiveTenants {
   admit(tenant: string, { maxTenants = 0, namedTenants }: LimitSettings, nowMs: number): Refusal | undefined {
     if (maxTenants === 0 || namedTenants?.has(tenant) === true) return undefined;
     if (!this.#seenAtMs.delete(tenant) && this.#countAt(nowMs) >= maxTenants) {
-      return refuse(429, 'too-many-tenants', `the tenant ${tenant} would exceed ingest.max_tenants (${maxTenants})`);
+      return refuse(503, 'too-many-tenants', `the tenant ${tenant} would exceed ingest.max_tenants (${maxTenants})`);
     }
     this.#seenAtMs.set(tenant, nowMs);
     return undefined;

@@ -30,7 +30,7 @@ export type RefusalReason =
 /** A non-2xx response. */
 export interface Refusal {
   readonly ok: false;
-  /** Senders retry on 429 and 5xx, and drop the request otherwise. */
+  /** Senders retry on 5xx, and some on 429. Otherwise they drop the request. */
   readonly status: 400 | 413 | 415 | 429 | 500 | 503;
   readonly reason: RefusalReason;
   readonly message: string;

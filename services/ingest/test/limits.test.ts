@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { compress, decode, decompress, encode, type Protocol, type SeriesInput } from '@tandem/remote-write';
 
+import { ingestSection, limitSettings } from '../src/config.ts';
 import { planRequest } from '../src/plan/plan.ts';
 import type { Plan } from '../src/plan/records.ts';
 import { SENDER, series, type SeriesSpec, SETTINGS, T0 } from './requests.ts';
@@ -68,6 +69,26 @@ describe.each(['v1', 'v2'] as const)('a %s request with some invalid series', (p
 
   it('produces no records if no series remain', () => {
     expect(planned([of({}, nameless)], protocol)).toMatchObject({ records: [], summary: { samples: 0 } });
+  });
+});
+
+describe.each(['v1', 'v2'] as const)('under the default limits, a %s request keeps', (protocol) => {
+  const config = ingestSection.parse({});
+  const sizes = { maxDecodedBytes: config.max_decoded_size, maxRecordBytes: 1_000_000 };
+  const settings = { ...SETTINGS, ...sizes, limits: limitSettings(config) };
+  const samplesOf = (count: number): SeriesInput['samples'] =>
+    Array.from({ length: count }, (_, at) => ({ timestampMs: T0 - (count - at) * 1000, value: Math.sqrt(at) }));
+  const many = Object.fromEntries(Array.from({ length: 1000 }, (_, at) => [`l${at}`, 'v']));
+
+  it.each<[string, () => readonly SeriesInput[]]>([
+    ['1,000 labels', () => [of({ labels: many })]],
+    ['a long name and a long value', () => [of({ labels: { ['n'.repeat(5000)]: 'v'.repeat(60_000) } })]],
+    ['150,000 samples', () => ['a', 'b', 'c'].map((name) => ({ ...of({ name }), samples: samplesOf(50_000) }))],
+  ])('%s', (_, make) => {
+    const inputs = make();
+    const plan = planned(inputs, protocol, settings);
+    expect(plan.partial).toBeUndefined();
+    expect(plan.summary.samples).toBe(inputs.flatMap(({ samples }) => samples).length);
   });
 });
 

@@ -332,11 +332,11 @@ describe('the number of tenants', () => {
       for (const tenant of tenants) found.push((await write(body(PAIR), { 'x-scope-orgid': tenant })).status);
       return found;
     };
-    expect(await statuses('a', 'b', 'c', 'named')).toEqual([204, 204, 429, 204]);
+    expect(await statuses('a', 'b', 'c', 'named')).toEqual([204, 204, 503, 204]);
     pass(3_000_000);
-    expect(await statuses('a', 'c')).toEqual([204, 429]);
+    expect(await statuses('a', 'c')).toEqual([204, 503]);
     pass(600_000);
-    expect(await statuses('c', 'b', 'a')).toEqual([204, 429, 204]);
+    expect(await statuses('c', 'b', 'a')).toEqual([204, 503, 204]);
   });
 });
 

@@ -25,8 +25,9 @@ interface Counter {
 }
 
 const reasonOf = ({ labels }: InstanceSeries): string => labels['reason'] ?? '';
-const isThrottled = (series: InstanceSeries): boolean =>
-  ['rate-limited', 'too-many-tenants'].includes(reasonOf(series));
+const isThrottled = (series: InstanceSeries): boolean => reasonOf(series) === 'rate-limited';
+/** Senders keep the samples of a tenant that has no place yet, and send them again. */
+const isKept = (series: InstanceSeries): boolean => isRetried(series) || reasonOf(series) === 'too-many-tenants';
 
 /** The configuration asks for these. */
 const FILTERED = ['relabeled', 'other-tenant', 'native-histograms-disabled', 'aggregated'];
@@ -53,7 +54,7 @@ const COUNTERS: readonly Counter[] = [
   {
     metric: 'tandem_ingest_refused_requests_total',
     when: (series, { ingest }) =>
-      !isLogError(series) && !isRetried(series) && !isThrottled(series) && !ingest.has(reasonOf(series)),
+      !isLogError(series) && !isKept(series) && !isThrottled(series) && !ingest.has(reasonOf(series)),
     unit: ['request'],
     what: (count, list) => `Ingest refused ${count} (${list('reason')})`,
     remedy: SEE_SENDER,

@@ -68,7 +68,7 @@ class OtlpDecoder implements Decoder {
   decode(...[bytes, tenant, settings, nowMs]: Parameters<Decoder['decode']>): Decoded | Refusal {
     const limits = limitsOf(settings.limits, tenant);
     const { maxLabels, maxNameBytes, maxValueBytes } = limits.relabeling === undefined ? limits : widened(limits);
-    const maxPoints = limits.maxSamples;
+    const maxPoints = limits.maxPoints ?? limits.maxSamples;
     const maxSamples = maxPoints * SAMPLES_PER_POINT;
     try {
       const resources = this.#read(bytes, settings.maxDecodedBytes, Math.max(maxPoints, MIN_DECODED_POINTS));

@@ -93,6 +93,19 @@ describe('a request', () => {
     expect(linesOfRecords(door.records)).toEqual([`{__name__="m",id="7",zone="z"} ${T0} 1`, ONE_LINE]);
   });
 
+  it.each([
+    [0.5, 0.5],
+    [0, 1e-128],
+  ])('with the zero threshold %d has %d in the log', async (zeroThreshold, expected) => {
+    const dataPoints = [{ timeUnixNano: nanos(T0), count: 1, zeroCount: 1, zeroThreshold }];
+    const request = requestOf([{ name: 'h', exponentialHistogram: { aggregationTemporality: 2, dataPoints } }]);
+    for (const body of [request, toProtobuf(request)]) {
+      const door = new Door();
+      await door.post(body);
+      expect(linesOfRecords(door.records)).toEqual([expect.stringContaining(` zeroThreshold=${expected} `)]);
+    }
+  });
+
   it('may make more samples than it may have data points', async () => {
     const door = new Door({ max_samples: 1 });
     expect(jsonOf(await door.post(requestOf([{ name: 's', summary: { dataPoints: [point()] } }])))).toEqual({});
@@ -109,7 +122,7 @@ describe('a request', () => {
 });
 
 describe('a partial success', () => {
-  const many = Object.fromEntries(Array.from({ length: 129 }, (_, at) => [`k${at}`, 'v']));
+  const many = Object.fromEntries(Array.from({ length: 1025 }, (_, at) => [`k${at}`, 'v']));
   const exponential = (more: object): object => ({
     name: 'h',
     exponentialHistogram: { aggregationTemporality: 2, dataPoints: [point({}, more)] },
@@ -122,8 +135,8 @@ describe('a partial success', () => {
     ['empty-label-name', gauge(point({ '..': 'x' })), 1, /an attribute has no usable name/u],
     ['invalid-point', gauge({ asInt: '1' }), 1, /no time/u],
     ['too-far-in-future', gauge(point({}, { timeUnixNano: nanos(T0 + 600_001) })), 1, /max_future/u],
-    ['too-many-labels', gauge(point(many)), 1, /more than 128/u],
-    ['label-value-too-long', gauge(point({ a: 'x'.repeat(5000) })), 1, /4096/u],
+    ['too-many-labels', gauge(point(many)), 1, /more than 1024/u],
+    ['label-value-too-long', gauge(point({ a: 'x'.repeat(65_537) })), 1, /65536/u],
     ['invalid-histogram', exponential({ scale: -53 }), 1, /schema/u],
     ['invalid-histogram', exponential({ count: 3 }), 1, /3 observations/u],
   ])('keeps the rest, and counts and explains %s', async (reason, bad, rejected, says) => {
@@ -149,10 +162,11 @@ describe('a partial success', () => {
     summary: { dataPoints: [point(texts, { quantileValues: [{}] })] },
   });
   const LONG = { a: 'x'.repeat(5000) };
+  const SHORT_VALUES = { max_label_value_length: '4KiB' };
 
   it.each([
-    ['a histogram with a long label', {}, [classic(LONG)], {}, 1],
-    ['a summary with a long label', {}, [summary(LONG)], {}, 1],
+    ['a histogram with a long label', SHORT_VALUES, [classic(LONG)], {}, 1],
+    ['a summary with a long label', SHORT_VALUES, [summary(LONG)], {}, 1],
     [
       'a histogram, a summary and target_info beyond a limit',
       { max_series_per_tenant: 3 },
@@ -160,7 +174,7 @@ describe('a partial success', () => {
       { zone: 'z' },
       2,
     ],
-    ['target_info with a long label', {}, [], LONG, 0],
+    ['target_info with a long label', SHORT_VALUES, [], LONG, 0],
     ['target_info with too many labels', {}, [], many, 0],
   ])('counts data points and not series for %s', async (_, keys, bad, resource, rejected) => {
     const door = await new Door(keys).start();
