@@ -49,12 +49,12 @@ export const DEDUP_METRICS = {
   }),
   dropped: counter({
     name: 'tandem_dedup_dropped_samples_total',
-    help: 'Dropped samples by reason: standby, too-many-clusters, too-many-replicas, series-limit, no-samples, repeat, out-of-order, late-marker, reject, unelected (re-read after a spread cluster’s election), seam (its series continues from an earlier epoch), fill (held at a hole, and mostly emitted later).',
+    help: 'Dropped samples by reason: standby, too-many-clusters, series-limit, no-samples, repeat, out-of-order, late-marker, reject, unelected (re-read after a spread cluster’s election), seam (its series continues from an earlier epoch), fill (held at a hole, and mostly emitted later).',
     labels: ['reason'],
   }),
   overLimit: counter({
     name: 'tandem_dedup_discarded_samples_total',
-    help: 'Samples that are lost because their tenant or cluster is over a limit, by tenant: too-many-clusters, too-many-replicas.',
+    help: 'Samples that are lost because their tenant is over dedup.max_clusters, by tenant. The reason is too-many-clusters.',
     labels: ['user', 'reason'],
   }),
   failoverTimeout: gauge({

@@ -11,13 +11,6 @@ import type { ClusterLimit } from './cluster-limit.ts';
 const FORGET_TENANT_MS = 3_600_000;
 const ELECTION_REASONS = ['first-seen', 'failover', 'score', 'operator'];
 
-/** The drop reasons that are caused by a limit. */
-type LimitReason = 'too-many-clusters' | 'too-many-replicas';
-
-export function isLimit(reason: string): reason is LimitReason {
-  return reason === 'too-many-clusters' || reason === 'too-many-replicas';
-}
-
 /** Reports committed counts and elections as metrics and log lines. */
 export class DedupObserver {
   readonly #metrics: DedupMetrics;
@@ -59,7 +52,7 @@ export class DedupObserver {
       if (atMs >= this.#sweptAtMs) continue;
       this.#countedAtMs.delete(user);
       this.#metrics.nonHaSamples.remove({ user });
-      for (const reason of ['too-many-clusters', 'too-many-replicas']) this.#metrics.overLimit.remove({ user, reason });
+      this.#metrics.overLimit.remove({ user, reason: 'too-many-clusters' });
     }
     this.#sweptAtMs = nowMs;
   }
@@ -68,15 +61,11 @@ export class DedupObserver {
     this.#metrics.dropped.inc({ reason }, samples);
     const isReported = !this.#unreported.has(clusterIdOf(user, cluster ?? ''));
     if (reason === 'standby' && isReported) this.#metrics.dedupedSamples.inc({ user, cluster: cluster ?? '' }, samples);
-    if (isLimit(reason)) this.#metrics.overLimit.inc({ user, reason }, samples);
+    if (reason === 'too-many-clusters') this.#metrics.overLimit.inc({ user, reason }, samples);
   }
 
-  refusedByLimit(name: ClusterName, reason: LimitReason): void {
-    if (reason === 'too-many-clusters') this.#limit.refused(name);
-    else {
-      const { tenant, cluster } = name;
-      this.#logger.warn({ tenant, cluster }, 'cluster has too many replicas, samples of further ones are dropped');
-    }
+  refusedByLimit(name: ClusterName): void {
+    this.#limit.refused(name);
   }
 
   elected({ tenant, cluster }: ClusterName, { epoch, replica, reason, detail, previous }: Election): void {

@@ -30,7 +30,7 @@ export type OperatorCommand =
 
 /** Metrics, logs and the `elections` topic use these reasons verbatim. */
 type AcceptReason = 'elected' | 'first-seen' | 'failover' | 'score';
-export type DropReason = 'standby' | 'too-many-clusters' | 'too-many-replicas' | 'no-samples';
+export type DropReason = 'standby' | 'too-many-clusters' | 'no-samples';
 /** The `commands` topic stores these outcomes verbatim. */
 export type CommandOutcome =
   | 'elected'
@@ -88,7 +88,7 @@ export function decide(state: ClusterState | undefined, input: RecordInput, sett
   if (isNew && settings.maxClusters > 0 && input.tenantClusters() >= settings.maxClusters)
     return { verdict: 'drop', reason: 'too-many-clusters', state };
   if (state?.kind !== 'elected') return firstSeen(state, input, settings);
-  if (!admitRecord(state, input, settings)) return { verdict: 'drop', reason: 'too-many-replicas', state };
+  if (!admitRecord(state, input, settings)) return { verdict: 'drop', reason: 'standby', state };
   if (input.replica === state.replica) return fromElected(state, input, settings);
   const next = observeRecord(state, input, settings);
   const succession = successionOf(next, input, settings);

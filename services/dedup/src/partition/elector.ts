@@ -107,9 +107,8 @@ export class Elector {
     const change = { clusterId, name, offset: record.offset, transaction };
     const hasGrown = this.#grow(change, heartbeat.shards);
     const decision = this.keeper.judge(judged, record, receivedUntilMs);
-    // A replica beyond `max_replicas` is not reported, because the shards still treat it as a standby.
     if (decision.verdict === 'drop' && decision.reason === 'too-many-clusters') {
-      transaction.afterCommit(() => observer.refusedByLimit(name, 'too-many-clusters'));
+      transaction.afterCommit(() => observer.refusedByLimit(name));
     }
     if (decision.state === undefined) this.#shards.delete(clusterId);
     if (decision.effect !== undefined) this.keeper.apply(change, decision);

@@ -3,7 +3,6 @@ import { barrierRecord, decodeSamplesHeaders, readHeader, senderRecord } from '@
 
 import { ClusterLife } from '../senders/cluster-life.ts';
 import { fillStatus, type ShardStatus } from '../clusters/cluster-status.ts';
-import { isLimit } from '../clusters/observer.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
 import { PartitionMerges } from '../merge/partition-merges.ts';
 import type { StreamMerge } from '../merge/stream-merge.ts';
@@ -260,7 +259,7 @@ export class PartitionProcessor {
     if (decision.verdict !== 'drop') return this.#mergeOf(clusterId, name).accept(entry, position);
     const { reason } = decision;
     transaction.tally.dropped(tallyKeyOf(record, headers), reason, headers.samples);
-    if (isLimit(reason)) transaction.afterCommit(() => this.#options.observer.refusedByLimit(name, reason));
+    if (reason === 'too-many-clusters') transaction.afterCommit(() => this.#options.observer.refusedByLimit(name));
     if (reason === 'standby' && decision.state?.kind === 'elected')
       checkTargets(this.#options, entry, decision.state.replica);
     if (merge === undefined) this.merges.list(clusterId, entry);

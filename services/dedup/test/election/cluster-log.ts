@@ -2,11 +2,10 @@ import { ElectionTable } from '../../src/election/election-table.ts';
 import { DEFAULT_ELECTION_SETTINGS, type ElectionSettings } from '../../src/election/settings.ts';
 
 /** A verdict, abbreviated as in the conformance table. */
-export type ShortVerdict = 'ok' | 'dup' | 'many' | 'crowded' | 'empty';
+export type ShortVerdict = 'ok' | 'dup' | 'many' | 'empty';
 
 const SHORT_VERDICTS = {
   'too-many-clusters': 'many',
-  'too-many-replicas': 'crowded',
   standby: 'dup',
   'no-samples': 'empty',
 } as const;

@@ -87,14 +87,14 @@ describe('decide', () => {
     ]);
   });
 
-  test('ignores a replica over the limit until another is silent for the failover timeout', () => {
+  test('takes a replica over the limit for a standby, which gets a slot once another is silent for the failover timeout', () => {
     let state = decide(undefined, record('elected', 100), SETTINGS).state;
     for (let i = 1; i < 16; i++) state = decide(state, record(`r${i}`, 100 + i), SETTINGS).state;
     const refused = decide(state, record('further', 118), SETTINGS);
-    expect(refused).toEqual({ verdict: 'drop', reason: 'too-many-replicas', state });
+    expect(refused).toEqual({ verdict: 'drop', reason: 'standby', state });
     expect(state?.replicas.get('further')).toBeUndefined();
     state = decide(state, record('elected', 125), SETTINGS).state;
-    expect(decide(state, record('further', 130.999), SETTINGS).reason).toBe('too-many-replicas');
+    expect(decide(state, record('further', 130.999), SETTINGS).state?.replicas.get('further')).toBeUndefined();
     const taken = decide(state, record('further', 131), SETTINGS);
     expect(taken).toMatchObject({ verdict: 'drop', reason: 'standby' });
     const names = taken.state?.kind === 'elected' ? taken.state.replicas.slotted.map(({ replica }) => replica) : [];

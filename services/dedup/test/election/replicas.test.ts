@@ -46,6 +46,11 @@ describe('the replicas of a cluster', () => {
     expect(names(table.get('user/c')?.replicas.slotted ?? [])).toBe('a c');
   });
 
+  test('pods with new names at each restart never keep a live one from being elected', () => {
+    const restarts = Array.from({ length: 60 }, (_, at) => sender(`pod-${at}`, at, at + 1));
+    expect(stateAfter([...restarts, sender('live', 60)], 150)).toMatchObject({ replica: 'live' });
+  });
+
   test('a vacancy keeps how far each replica has come, and nothing else', () => {
     const pair = [sender('a', 0, 300), sender('b', 5, 300)];
     expect(stateAfter(pair, 2400)).toMatchObject({ kind: 'vacant', replicas: { slotted: [] } });

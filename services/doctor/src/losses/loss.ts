@@ -2,12 +2,7 @@
 export const DAY_MS = 86_400_000;
 
 /** The reasons for which dedup drops a sample that no other replaces. Those of a `reject` are among the rejects. */
-export const LOSING_DROPS: readonly string[] = [
-  'series-limit',
-  'too-many-clusters',
-  'too-many-replicas',
-  'out-of-order',
-];
+export const LOSING_DROPS: readonly string[] = ['series-limit', 'too-many-clusters', 'out-of-order'];
 
 export interface Loss {
   /** A sentence without its full stop. */

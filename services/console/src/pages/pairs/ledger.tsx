@@ -15,7 +15,7 @@ const REASONS = new Map([
   ['unelected', 'waiting for an election'],
   ['series-limit', 'lost, because their series were new and over a limit'],
   ['too-many-clusters', 'lost, because the tenant is over dedup.max_clusters'],
-  ['too-many-replicas', 'lost, because the cluster is over dedup.max_replicas'],
+  ['too-many-replicas', 'of a standby beyond dedup.max_replicas'],
 ]);
 
 const COLUMNS: readonly Column<ReplicaLedger>[] = [
