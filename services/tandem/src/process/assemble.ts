@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 
 import { defined } from '@tandem/admin/defined';
+import { closeToOthers } from '@tandem/admin/log/private-files';
 import type { OwnReports } from '@tandem/admin/status/instance-reader';
 import { Reporter, type ReporterOptions } from '@tandem/admin/status/reporter';
 import { REPORTED } from '@tandem/doctor/process';
@@ -19,6 +20,8 @@ import { behindGate, streamGate, type StreamGateOptions } from '../setup/log/str
 import { topicWatch } from '../setup/log/topic-watch.ts';
 import { VERSION } from '../version.ts';
 import { autoReload, type Reloadable } from './auto-reload.ts';
+import { type Listening, listeningNote, whileUsersLast } from './listening.ts';
+import { checkLogOrigin } from './log-origin.ts';
 import { fileTroubles, type LoadedFiles, reportRefusals } from './refused-files.ts';
 import { troublePages, type TroubleSource } from './trouble-pages.ts';
 
@@ -42,6 +45,8 @@ interface AssemblyOptions extends ProcessBasics {
   readonly services: readonly string[];
   /** Either empty or a path such as `/alerts`. */
   readonly routePrefix?: string;
+  /** Says why the process has its address, unless its caller has chosen that freely. */
+  readonly listening?: Listening;
   readonly onLayout?: (layout: LogLayout) => void;
   /** By default nothing is freed early, and a log that is full of samples still takes this process' records. */
   readonly needs?: Needs;
@@ -101,6 +106,7 @@ export async function assembleProcess(
 ): Promise<TandemProcess> {
   const { config, logger, metrics, onLayout, needs = () => undefined } = options;
   const health = new LogHealth(metrics);
+  closeToOthers(config.storage.path, logger.child({ component: 'process' }));
   const log = await openLog(config, logger.child({ component: 'log' }), defined({ onLayout, health, needs }));
   try {
     return await assembleOn(log, health, options, build);
@@ -118,6 +124,8 @@ async function assembleOn(
   build: (core: ProcessCore) => Promise<ProcessParts>,
 ): Promise<TandemProcess> {
   const { config, services, routePrefix = '', instance, version, logger, metrics } = options;
+  const ofLog = logger.child({ component: 'log' });
+  const originGates = await checkLogOrigin(options, log.driver, ofLog);
   const stopping = new AbortController();
   const supervisor = new Supervisor({ logger: logger.child({ component: 'process' }), metrics });
   const reporter: Reporter = new Reporter({
@@ -154,15 +162,18 @@ async function assembleOn(
     now: Date.now,
   });
   const pollIntervalMs = config.reload?.poll_interval ?? 0;
+  const { listening } = options;
+  const { security } = parts.server;
   const server: HttpServer = createServer({
     ...parts.server,
+    ...defined({ security: listening && security && whileUsersLast(listening, security) }),
+    listeningNote: listening && listeningNote(listening),
     routePrefix,
     metrics,
     reportsMisdirectedWrites: true,
     unhealthy: () => reporter.brokenTasks(),
   });
   const createTopics = config.stream.driver === 'embedded';
-  const ofLog = logger.child({ component: 'log' });
   const gate = streamGate({ ...parts.gate, log, createTopics, logger: ofLog });
   const watch = topicWatch({ ...parts.gate, log, health, supervisor, logger: ofLog });
   const app = new App({
@@ -174,7 +185,7 @@ async function assembleOn(
       reporter,
       ...(pollIntervalMs > 0 ? [autoReload(reloadables, pollIntervalMs, supervisor, loadedAfterMs)] : []),
       // A gate that creates the topics has to go first. That only applies to the embedded log, which is always there.
-      ...(createTopics ? [gate, ...failOpen, pages] : [...failOpen, pages, gate, watch]),
+      ...(createTopics ? [gate, ...failOpen, pages] : [...failOpen, pages, gate, ...originGates, watch]),
       ...components.map(behindGate),
     ],
     logger: logger.child({ component: 'process' }),

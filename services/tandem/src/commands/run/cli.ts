@@ -58,7 +58,7 @@ export function addServiceCommands(program: TandemCommand): void {
       .command(name)
       .description(summary)
       .example(`tandem ${name} --config.file=tandem.yaml`)
-      .note(`It listens on port ${port} unless --web.listen-address is given.`)
+      .note(`It listens on 127.0.0.1:${port}, or with users on :${port}, unless --web.listen-address is given.`)
       .configured()
       .action(async (_flags, { args }: TandemCommand) => {
         const { runServices } = await import('./command.ts');

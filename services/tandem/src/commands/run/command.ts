@@ -6,6 +6,7 @@ import { createLogger } from '@tandem/runtime/telemetry';
 import { processBasics } from '../../process/assemble.ts';
 import { exitSoon } from '../../process/failed-start.ts';
 import { followGarbagePolicy, letHeapsDouble } from '../../process/garbage-policy.ts';
+import { chooseListening, type Listening } from '../../process/listening.ts';
 import { composeProcess } from '../../process/pipeline/compose.ts';
 import { JobFiles } from '../../process/pipeline/job-files.ts';
 import type { ProcessOptions, ServiceName } from '../../process/pipeline/service-parts.ts';
@@ -14,6 +15,7 @@ import { ConfigFile } from '../../setup/config/config-file.ts';
 import { sourcesOf } from '../../setup/config/load.ts';
 import type { TandemConfig } from '../../setup/config/schema.ts';
 import { echoesFullDisk } from '../../setup/log/health.ts';
+import { securityOf } from '../../setup/security.ts';
 import { VERSION } from '../../version.ts';
 
 interface RunCommand extends Pick<ProcessOptions, 'console'> {
@@ -54,6 +56,22 @@ function rereadOrKeep(source: ConfigFile): void {
   }
 }
 
+/** @throws {CommandExit} 2 if the operator has to name the address */
+async function listeningOf(
+  { defaultPort }: RunCommand,
+  config: TandemConfig,
+  services: readonly ServiceName[],
+): Promise<Listening> {
+  const { web, storage, stream, lease, log } = config;
+  const named = web.listen_address;
+  // The process opens the web configuration again, and logs its warnings then.
+  const security =
+    named === undefined ? await securityOf(config, createLogger({ level: 'error', format: log.format })) : undefined;
+  const hasLeases = lease.driver === 'embedded' && services.includes('dedup');
+  const needsFolder = stream.driver === 'embedded' || hasLeases || services.includes('alerts');
+  return chooseListening({ named, defaultPort, hasKey: true, security, folder: storage.path, needsFolder });
+}
+
 async function runOnce(command: RunCommand, source: ConfigFile, host: RestartableProcess): Promise<number> {
   const { config, file, warnings } = source.loaded;
   const logger = createLogger({ level: config.log.level, format: config.log.format, isEcho: echoesFullDisk });
@@ -62,6 +80,7 @@ async function runOnce(command: RunCommand, source: ConfigFile, host: Restartabl
   const configured = command.services.filter((name) => shouldRun(name, config, command.services));
   const files = new JobFiles(source);
   const services = await files.load(configured, logger);
+  const listening = await listeningOf(command, config, services);
   logger.info(
     { version: VERSION, services: services.join(','), file, node: process.version, pid: process.pid },
     'starting',
@@ -69,7 +88,8 @@ async function runOnce(command: RunCommand, source: ConfigFile, host: Restartabl
   const { app, reload } = await composeProcess({
     config,
     services,
-    defaultAddress: { host: '', port: command.defaultPort },
+    defaultAddress: listening.address,
+    listening,
     ...processBasics(logger),
     configFile: file,
     readConfig: () => source.reread().config,

@@ -8,6 +8,7 @@ import type { TandemConfig } from '../../setup/config/schema.ts';
 import type { ProcessBasics, ProcessParts } from '../assemble.ts';
 import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
+import type { Listening } from '../listening.ts';
 import type { JobFiles } from './job-files.ts';
 import type { OnTargets, ReadRules } from './reload.ts';
 
@@ -21,6 +22,8 @@ export interface ProcessOptions extends ProcessBasics {
   readonly services: readonly ServiceName[];
   /** Used if `web.listen_address` is not set. */
   readonly defaultAddress: Address;
+  /** Says why the process has its address, unless its caller has chosen that freely. */
+  readonly listening?: Listening;
   /** The file that the configuration was read from, if any. */
   readonly configFile?: string | undefined;
   /** Reads the configuration again from its original sources. @throws {Error} listing every problem */

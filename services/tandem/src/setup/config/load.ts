@@ -4,7 +4,7 @@ import { CommandExit } from '@tandem/admin/command-exit';
 import { unreadableFiles } from '@tandem/admin/unreadable-files';
 import { type ConfigSources, formatProblem, parseConfig } from '@tandem/runtime/config';
 
-import { DEFAULT_CONFIG_FILE } from './default-file.ts';
+import { DEFAULT_CONFIG_FILE, UNREAD_CONFIG_FILE } from './default-file.ts';
 import { idleSettings, missingLines } from './idle-settings.ts';
 import { type TandemConfig, tandemSchema } from './schema.ts';
 import { labelTenantWarnings } from './label-tenants.ts';
@@ -55,13 +55,9 @@ function withUnreadFile(inspected: InspectedConfig): InspectedConfig {
   return { loaded, problems: [...inspected.problems, ...unreadDefaultFile(existsSync)] };
 }
 
-/**
- * Prometheus' files end in `.yml`, so people give this one the same extension. Passing it over would start Tandem without
- * its users and stores, and reading it could move an installation that has run without it to another log.
- */
 export function unreadDefaultFile(exists: (file: string) => boolean): readonly string[] {
-  const advice = `tandem.yml: this file is not read: rename it to ${DEFAULT_CONFIG_FILE}, or add --config.file=tandem.yml`;
-  return exists('tandem.yml') ? [advice] : [];
+  const advice = `${UNREAD_CONFIG_FILE}: this file is not read: rename it to ${DEFAULT_CONFIG_FILE}, or add --config.file=${UNREAD_CONFIG_FILE}`;
+  return exists(UNREAD_CONFIG_FILE) ? [advice] : [];
 }
 
 /** Parses a configuration from YAML text, ignoring flags and the environment. */
