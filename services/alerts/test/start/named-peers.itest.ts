@@ -79,6 +79,7 @@ test('a running instance reports a peer that comes up on another log, until that
   const first = await start(newLog(), await newAddress(), [address]);
   const second = await start(newLog(), address, []);
   await until(() => first.problem() !== undefined, { what: 'the problem' });
+  expect(first.problem()).toContain(`--cluster.peer=${address}`);
   await second.stop();
   await until(() => first.problem() === undefined, { what: 'its end' });
 });

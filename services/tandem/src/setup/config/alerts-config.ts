@@ -58,7 +58,13 @@ export const ALERTS_TANDEM_DEFAULTS: AlertsTandemConfig = {
 };
 
 /** A copy of what `labelDrops` returns for the schema's defaults. */
-const DEFAULT_DROPS: LabelDrops = { dropLabels: new Set(['__replica__']), dropBeside: [] };
+const DEFAULT_DROPS: LabelDrops = {
+  dropLabels: new Set(['__replica__']),
+  dropBeside: [
+    { label: 'prometheus_replica', beside: 'prometheus' },
+    { label: 'prometheus_replica', beside: 'cluster' },
+  ],
+};
 
 /**
  * Loads the Tandem configuration for `tandem alerts`. The schema is imported only if something is configured.
