@@ -25,7 +25,7 @@ export async function checkConfig(
   const security = await securityOf(loaded.config, logger).catch((error: unknown) => {
     throw CommandExit.usage(describeErrorInLines(error));
   });
-  warnings.push(...(security?.warnings ?? []));
+  warnings.push(...security.warnings);
   const rules = readRules(loaded.config, {
     warn: ({ reason }, message) => {
       console.error(`warning: ${message}: ${String(reason)}`);
