@@ -20,7 +20,7 @@ export const webSection = section({
   listen_address: address()
     .optional()
     .describe(
-      'Address to listen on. The default depends on the command: up :9460, ingest :9461, dedup :9462, rollup :9463, forward :9464, console :9465.',
+      'Address to listen on, such as :9460 for all interfaces. The default is 127.0.0.1, or all interfaces if there are users, with the port of the command: up 9460, ingest 9461, dedup 9462, rollup 9463, forward 9464, console 9465.',
     ),
   senders_listen_address: address()
     .optional()

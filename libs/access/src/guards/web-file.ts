@@ -108,6 +108,11 @@ export class WebFile {
   #serverTls(): ServerTls {
     return {
       requestsClientCert: clientPolicyOf(this.#config.tls).requests,
+      verifiesEveryClient: () => {
+        this.#refresh();
+        const { requires, verifies } = clientPolicyOf(this.#config.tls);
+        return requires && verifies;
+      },
       context: () => secureContextOf(this.#config.tls, this.#certificates),
       version: () => {
         this.#refresh();

@@ -50,7 +50,9 @@ const LIMIT_FLAGS = {
 
 const WEB_FLAGS = {
   'web.systemd-socket': toggle({ help: 'Use systemd socket activation. This is not supported and causes an error.' }),
-  'web.listen-address': texts(':9093', { help: 'Address to listen on. Repeat the flag for multiple addresses.' }),
+  'web.listen-address': texts(':9093', {
+    help: 'Address to listen on. Without users, the default is 127.0.0.1:9093. Repeat the flag for multiple addresses.',
+  }),
   'web.config.file': text('', {
     help: 'File that configures TLS, users and headers, in the Prometheus exporter-toolkit format. Defaults to web.config_file of the Tandem configuration.',
   }),

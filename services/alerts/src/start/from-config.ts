@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 
+import { linkHost } from '@tandem/runtime/config/address';
 import type { ListenAddress } from '@tandem/runtime/server';
 
 import { corsPatternOf, parseCorsOrigin } from '../api/cors.ts';
@@ -32,7 +33,7 @@ export function optionsFromConfig(
     // The peer list shows the API address of each instance.
     peer: { name: '', advertiseAddress: '', listenAddress: `:${address.port}` },
     listen: [address],
-    web: sharedWeb(config, address.port),
+    web: sharedWeb(config, address),
     receiverNameInMetrics: false,
     storagePath: config.storage.path,
     snapshotDirectory: config.storage.path,
@@ -40,12 +41,12 @@ export function optionsFromConfig(
 }
 
 /** Routes have no prefix here. A reverse proxy must strip any path in the external URL. */
-function sharedWeb({ web, alerts }: Sections, port: number): AlertsWeb {
+function sharedWeb({ web, alerts }: Sections, listen: ListenAddress): AlertsWeb {
   const address = webAddress({
     externalUrl: web.external_url?.href ?? '',
     routePrefix: '/',
-    hostname: hostname(),
-    port,
+    hostname: linkHost(listen, hostname()),
+    port: listen.port,
   });
   const cors = orThrow(
     parseCorsOrigin(alerts.cors_origin ?? corsPatternOf(web.allowed_origins)),

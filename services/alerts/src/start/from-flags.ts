@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 
 import { failure, type MatcherMode, type Outcome, success } from '@tandem/alertmanager';
-import { parseAddress } from '@tandem/runtime/config/address';
+import { linkHost, parseAddress } from '@tandem/runtime/config/address';
 import { TandemError } from '@tandem/runtime/errors';
 import type { ListenAddress } from '@tandem/runtime/server';
 import type { Logger } from '@tandem/runtime/telemetry';
@@ -72,7 +72,7 @@ export function peerNaming(flags: AlertFlags): PeerNaming {
 
 function webSettings(
   flags: AlertFlags,
-  { port }: ListenAddress,
+  listen: ListenAddress,
   section: AlertsSection,
   web: Sections['web'],
 ): AlertsWeb {
@@ -82,8 +82,8 @@ function webSettings(
     externalUrl: ownUrl || (web?.external_url?.href ?? ''),
     // A proxy strips the path of `web.external_url`, so only that of the flag is a route prefix.
     routePrefix: flags['web.route-prefix'] ?? (ownUrl === '' ? '/' : undefined),
-    hostname: hostname(),
-    port,
+    hostname: linkHost(listen, hostname()),
+    port: listen.port,
   });
   return {
     ...orThrow(address, 'failed to determine external URL'),

@@ -3,8 +3,9 @@ import { LastGood } from '@tandem/admin/last-good';
 import type { AlertsCommandLine } from '@tandem/alerts/flags';
 import { ALERTS_TOPICS, alertsReloadRoute, createAlertsParts, optionsFromFlags } from '@tandem/alerts/start';
 import { topicName, type TopicSettings, topicSettings } from '@tandem/log';
+import { formatAddress } from '@tandem/runtime/config/address';
 import type { Route } from '@tandem/runtime/server';
-import type { RootLogger } from '@tandem/runtime/telemetry';
+import { NO_LOGGER, type RootLogger } from '@tandem/runtime/telemetry';
 import { topicOptions } from '@tandem/topics/setup';
 
 import type { LoadedAlertsTandem } from '../setup/config/alerts-config.ts';
@@ -13,6 +14,7 @@ import { clientSecretFiles } from '../setup/secret-files.ts';
 import { alertsHostsOf, PASSWORD_WORKER } from '../setup/security.ts';
 import { assembleProcess, processBasics, type TandemProcess } from './assemble.ts';
 import type { AlertsContext, ConsoleSite } from './context.ts';
+import { chooseListening } from './listening.ts';
 import { localService } from './trouble-pages.ts';
 
 /** The deadlines for the whole shutdown and for in-flight requests. Alertmanager stops within 5 s. */
@@ -33,10 +35,8 @@ export async function composeAlertsProcess(
 ): Promise<TandemProcess> {
   const { values: flags } = commandLine;
   const { web, ingest } = config;
-  const alerts = optionsFromFlags(commandLine, config, drops, logger);
-  const { routePrefix } = alerts.web;
-  const externalUrl = new URL(alerts.web.externalUrl);
-  const [listenAddress, ...additionalAddresses] = alerts.listen;
+  const stated = optionsFromFlags(commandLine, config, drops, logger);
+  const { routePrefix } = stated.web;
   const source = {
     file: flags['web.config.file'] || web?.config_file,
     setting: '--web.config.file or web.config_file',
@@ -44,6 +44,20 @@ export async function composeAlertsProcess(
   };
   const access = { web: web ?? {}, ingest };
   const security = await openWebSecurity(source, access, { logger, passwordWorker: PASSWORD_WORKER });
+  const listening = chooseListening({
+    named: commandLine.given.has('web.listen-address') ? stated.listen[0] : undefined,
+    defaultPort: stated.listen[0].port,
+    hasKey: false,
+    security,
+    folder: stated.storagePath,
+    needsFolder: true,
+    snapshotFolder: stated.snapshotDirectory,
+  });
+  // Links and the address in the member's record follow from the listen address.
+  const onLoopback = { ...commandLine, values: { ...flags, 'web.listen-address': [formatAddress(listening.address)] } };
+  const alerts = listening.reason === 'no-users' ? optionsFromFlags(onLoopback, config, drops, NO_LOGGER) : stated;
+  const externalUrl = new URL(alerts.web.externalUrl);
+  const [listenAddress, ...additionalAddresses] = alerts.listen;
   const entrance = guardEntrance(
     {
       ...web,
@@ -56,7 +70,7 @@ export async function composeAlertsProcess(
     logger,
   );
   const ofKafka = clientSecretFiles({ stream: config.stream });
-  const options = { ...processBasics(logger), config, services: ['alerts'], routePrefix };
+  const options = { ...processBasics(logger), config, services: ['alerts'], routePrefix, listening };
   const { version } = options;
   return assembleProcess(options, async ({ log, health: { readiness }, stopping }) => {
     const lastGood = new LastGood<string>('alerts', alerts.storagePath, alerts.file);

@@ -4,7 +4,7 @@ import type { AccessConfig } from '@tandem/access';
 import type { LabelDrops } from '@tandem/alerts/start';
 
 import type { ConfigFile } from './config-file.ts';
-import { DEFAULT_CONFIG_FILE } from './default-file.ts';
+import { DEFAULT_CONFIG_FILE, UNREAD_CONFIG_FILE } from './default-file.ts';
 import type { TandemConfig } from './schema.ts';
 
 /** The sections of the Tandem configuration that `tandem alerts` uses. `web` and `ingest` give users their roles. */
@@ -94,6 +94,7 @@ function isUnconfigured({ flags, file, storagePath, environment }: AlertsTandemS
     file === undefined &&
     storagePath !== '' &&
     !Object.entries(environment).some(([name, value]) => name.startsWith('TANDEM_') && value !== '') &&
-    !existsSync(DEFAULT_CONFIG_FILE)
+    !existsSync(DEFAULT_CONFIG_FILE) &&
+    !existsSync(UNREAD_CONFIG_FILE)
   );
 }
