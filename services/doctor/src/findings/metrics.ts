@@ -150,12 +150,11 @@ const ROWS: readonly Row[] = [
   },
   {
     metrics: ['tandem_dedup_dropped_samples_total'],
-    when: (series) =>
-      grew(series) && ['too-many-clusters', 'too-many-replicas'].includes(series.labels['reason'] ?? ''),
+    when: (series) => grew(series) && series.labels['reason'] === 'too-many-clusters',
     health: 'failing',
     problem: (list) => `Dedup drops samples because of a limit (${list('reason')}).`,
     remedy:
-      'Its log names the cluster. If the name is only a label of scrape targets, list it in dedup.names.labels. Otherwise raise dedup.max_clusters or dedup.max_replicas.',
+      'Its log names the cluster. If the name is only a label of scrape targets, list it in dedup.names.labels. Otherwise raise dedup.max_clusters.',
     link: '#/pairs',
   },
   {

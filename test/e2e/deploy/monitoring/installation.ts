@@ -106,9 +106,8 @@ dedup:
   update_timeout_jitter: 0s
   failover_timeout: 1m
   handover: false
-  max_replicas: 2
   watermark_delay: 10s
-  overrides: [{ cluster: eu, failover_timeout: 4s }]
+  overrides: [{ cluster: eu, failover_timeout: 4s }, { tenant: small, max_clusters: 1 }]
 rollup:
   rule_files: [rules.yml]
   tenants: [{ tenant: team, rule_files: [team.yml] }]
@@ -170,13 +169,15 @@ export async function sendBadly({ urlOf }: Installation): Promise<void> {
     {},
     { cluster: 'unnamed', replica: '' },
     { cluster: '' },
-    { cluster: 'us', replica: 'third' },
     { timestampsMs: [Date.now() + 3_600_000] },
   ];
   await Promise.all([
     post(url, bodyOf(request)),
     post(url, Buffer.from('not snappy'), AUTHORIZED),
     ...mistakes.map((mistake) => post(url, bodyOf({ ...request, ...mistake }), AUTHORIZED)),
+    ...['eu', 'us'].map((cluster) =>
+      post(url, bodyOf({ ...request, metric: 'crowded', cluster }), { ...AUTHORIZED, 'x-scope-orgid': 'small' }),
+    ),
   ]);
 }
 
