@@ -39,16 +39,10 @@ tandem.yaml: {{ include "tandem.config" . | b64enc | quote }}
 {{- end }}
 {{- end }}
 
-{{/* `tandem alerts` takes its web and log settings from Alertmanager's flags instead of tandem.yaml. */}}
+{{/* `tandem alerts` takes its log settings from Alertmanager's flags. The probes and the Ingress expect no route prefix. */}}
 {{- define "tandem.alertsArgs" -}}
 - --cluster.peer-name=$(POD_NAME)
 - --web.route-prefix=/
-{{- with (.web).external_url }}
-- {{ include "tandem.flag" (list "web.external-url" .) }}
-{{- end }}
-{{- with (.web).config_file }}
-- {{ include "tandem.flag" (list "web.config.file" (regexMatch "^[/$]" . | ternary . (print "/etc/tandem/config/" .))) }}
-{{- end }}
 {{- range $key, $value := .log }}
 - {{ include "tandem.flag" (list (print "log." $key) $value) }}
 {{- end }}
