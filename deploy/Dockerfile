@@ -26,6 +26,8 @@ COPY --chmod=755 deploy/healthcheck.mjs /usr/local/lib/healthcheck.mjs
 # Every command, also under "docker exec", finds tandem.yaml and alertmanager.yml in the working directory.
 WORKDIR /etc/tandem
 ENV TANDEM_STORAGE_PATH=/var/lib/tandem
+# A published port does not lead to the container's loopback. A listen address in a flag, a variable or the file wins.
+ENV TANDEM_DEFAULT_LISTEN_HOST=*
 USER 65532:65532
 VOLUME /var/lib/tandem
 # up, ingest, dedup, rollup, forward, console, alerts

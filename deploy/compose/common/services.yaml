@@ -5,6 +5,8 @@ services:
     # The image is built locally. One of the same name in a registry would be someone else's.
     pull_policy: never
     restart: unless-stopped
+    # Other containers must reach it. The stacks publish its ports only on the host's loopback.
+    environment: { TANDEM_DEFAULT_LISTEN_HOST: '*' }
     stop_grace_period: 150s
     read_only: true
     tmpfs: [/tmp]

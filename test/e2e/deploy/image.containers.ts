@@ -80,6 +80,21 @@ describeWith('the image', () => {
     });
   });
 
+  test.each([
+    ['ingest', 9461, []],
+    ['alerts', 9093, ['--config.file=/etc/tandem/alertmanager.yml']],
+  ])('runs %s on its published port %d without a listen address', async (command, port, flags) => {
+    const routes = `--volume=${ROOT}/deploy/compose/common/alertmanager.yml:/etc/tandem/alertmanager.yml:ro`;
+    const options = ['--detach', '--pull=never', `--name=${command}`, `--publish=127.0.0.1:${port}:${port}`, routes];
+    await docker('run', ...options, 'tandem', command, ...flags);
+    try {
+      await until(() => httpOk(`http://127.0.0.1:${port}/-/ready`), { what: `${command} on its published port` });
+      expect(await docker('logs', command)).not.toContain('unknown environment variable');
+    } finally {
+      await docker('rm', '--force', '--volumes', command);
+    }
+  });
+
   test('runs the demo', async () => {
     const confined = ['--read-only', '--tmpfs=/tmp', '--cap-drop=ALL', '--network=none'];
     const output = await docker('run', '--rm', '--pull=never', ...confined, 'tandem', 'demo');

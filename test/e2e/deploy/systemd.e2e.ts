@@ -11,6 +11,7 @@ import {
   program,
   ROOT,
   runTandem,
+  TANDEM,
   tempDir,
   until,
   withoutTestVariables,
@@ -63,6 +64,25 @@ describeWith('the systemd units', () => {
     const template = settingsOf('tandem@.service');
     const different = Object.keys({ ...up, ...template }).filter((name) => up[name] !== template[name]);
     expect(different).toEqual(['Description', 'EnvironmentFile', 'ExecStart', 'SyslogIdentifier']);
+  });
+
+  test('name the host to listen on, below what the operator sets', async () => {
+    const [name = '', host] = settingsOf('tandem.service')['Environment']?.split('=') ?? [];
+    expect(host).toBe('*');
+    const cwd = join(folder.path, 'own-address');
+    const address = `127.0.0.1:${await freePort()}`;
+    await mkdir(cwd);
+    await writeFile(join(cwd, 'tandem.yaml'), `web: { listen_address: '${address}' }`);
+    const ingest = await launch({
+      name: 'ingest',
+      command: process.execPath,
+      args: [TANDEM, 'ingest'],
+      cwd,
+      env: { ...withoutTestVariables(), [name]: host },
+      ready: () => httpOk(`http://${address}/-/ready`),
+    });
+    await ingest.stop();
+    expect(ingest.output.text).not.toContain('unknown environment variable');
   });
 
   test('start again if a token file is not there yet, as can happen at boot', async () => {
