@@ -4,6 +4,12 @@ export interface Address {
   readonly port: number;
 }
 
+/**
+ * Names the host for a process that is given no listen address, with `*` for all interfaces. The image and the systemd
+ * units set it. It is no key of the configuration, because the variable of a key would override the operator's file.
+ */
+export const ENV_DEFAULT_LISTEN_HOST = 'TANDEM_DEFAULT_LISTEN_HOST';
+
 const HOST_AND_PORT = /^(?:\[([\da-fA-F:.%\w]+)\]|([^\s:/[\]]*)):(\d{1,5})$/u;
 
 /** Parses `:9460`, `127.0.0.1:9460`, `localhost:9460` or `[::1]:0`. Returns `undefined` for anything else. */

@@ -44,9 +44,11 @@ export async function composeAlertsProcess(
   };
   const access = { web: web ?? {}, ingest };
   const security = await openWebSecurity(source, access, { logger, passwordWorker: PASSWORD_WORKER });
+  const hasFlag = commandLine.given.has('web.listen-address');
   const listening = chooseListening({
-    named: commandLine.given.has('web.listen-address') ? stated.listen[0] : undefined,
+    named: hasFlag ? stated.listen[0] : undefined,
     defaultPort: stated.listen[0].port,
+    environment: process.env,
     hasKey: false,
     security,
     folder: stated.storagePath,
@@ -54,8 +56,11 @@ export async function composeAlertsProcess(
     snapshotFolder: stated.snapshotDirectory,
   });
   // Links and the address in the member's record follow from the listen address.
-  const onLoopback = { ...commandLine, values: { ...flags, 'web.listen-address': [formatAddress(listening.address)] } };
-  const alerts = listening.reason === 'no-users' ? optionsFromFlags(onLoopback, config, drops, NO_LOGGER) : stated;
+  const withAddress = {
+    ...commandLine,
+    values: { ...flags, 'web.listen-address': [formatAddress(listening.address)] },
+  };
+  const alerts = hasFlag ? stated : optionsFromFlags(withAddress, config, drops, NO_LOGGER);
   const externalUrl = new URL(alerts.web.externalUrl);
   const [listenAddress, ...additionalAddresses] = alerts.listen;
   const entrance = guardEntrance(

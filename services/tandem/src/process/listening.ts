@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
 import { hasAlertmanagerFiles, isInherited, leaveMark, markIfNew, removeMark } from '@tandem/admin/log/storage-folder';
-import type { Address } from '@tandem/runtime/config';
+import { type Address, ENV_DEFAULT_LISTEN_HOST, parseAddress } from '@tandem/runtime/config/address';
 import type { ServerSecurity } from '@tandem/runtime/server';
 
 const LOOPBACK = '127.0.0.1';
@@ -14,6 +14,7 @@ export interface ListeningRequest {
   /** The address that the operator has named, if any. */
   readonly named: Address | undefined;
   readonly defaultPort: number;
+  readonly environment: Readonly<Record<string, string | undefined>>;
   /** Whether `web.listen_address` applies to the command. `tandem alerts` has only the flag. */
   readonly hasKey: boolean;
   readonly security: Guard | undefined;
@@ -53,10 +54,23 @@ export function chooseListening(request: ListeningRequest): Listening {
   return listening;
 }
 
-function listeningOf({ named, defaultPort: port, hasKey, security }: ListeningRequest): Listening {
+function listeningOf(request: ListeningRequest): Listening {
+  const { defaultPort: port, hasKey, security } = request;
+  const named = request.named ?? addressOnDefaultHost(request);
   if (named !== undefined) return { address: named, reason: 'named', hasKey, security };
   if (hasUsers(security)) return { address: { host: '', port }, reason: 'users', hasKey, security };
   return { address: { host: LOOPBACK, port }, reason: 'no-users', hasKey, security };
+}
+
+/** @throws {CommandExit} 2 if the variable is not a host */
+function addressOnDefaultHost({ environment, defaultPort }: ListeningRequest): Address | undefined {
+  const host = environment[ENV_DEFAULT_LISTEN_HOST] ?? '';
+  if (host === '') return undefined;
+  const address = parseAddress(`${host === '*' ? '' : host}:${defaultPort}`);
+  if (address !== undefined) return address;
+  throw CommandExit.usage(
+    `${ENV_DEFAULT_LISTEN_HOST}: expected * or a host without a port, such as 127.0.0.1 or [::1], got "${host}"`,
+  );
 }
 
 function hasUsers(security: Guard | undefined): boolean {

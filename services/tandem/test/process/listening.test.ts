@@ -23,7 +23,7 @@ const BOTH_LINES = /--web\.listen-address=:9460.*--web\.listen-address=127\.0\.0
 
 function start(changes: Partial<ListeningRequest> = {}): Listening {
   const request = { named: undefined, defaultPort: 9460, hasKey: true, security: undefined, folder, needsFolder: true };
-  return chooseListening({ ...request, ...changes });
+  return chooseListening({ ...request, environment: {}, ...changes });
 }
 
 function store(path: string): void {
@@ -60,6 +60,24 @@ test.each(['log/head', 'log/data.mdb', 'leases/data.mdb', 'alerts/a@b/nflog', 's
     expect(start).toThrow(BOTH_LINES);
   },
 );
+
+test.each<[string, Partial<ListeningRequest>, object]>([
+  ['*', {}, EVERYWHERE],
+  ['[::1]', {}, { host: '::1', port: 9460 }],
+  ['127.0.0.1', { security: USERS }, LOOPBACK],
+  ['*', { named: LOOPBACK }, LOOPBACK],
+])(
+  'the default host %s names the address unless the operator has, also on an earlier log',
+  (host, changes, address) => {
+    store('log/head');
+    expect(start({ ...changes, environment: { TANDEM_DEFAULT_LISTEN_HOST: host } }).address).toEqual(address);
+  },
+);
+
+test('an empty default host counts as unset, and one with a port is refused', () => {
+  expect(start({ environment: { TANDEM_DEFAULT_LISTEN_HOST: '' } }).address).toEqual(LOOPBACK);
+  expect(() => start({ environment: { TANDEM_DEFAULT_LISTEN_HOST: ':9460' } })).toThrow('a host without a port');
+});
 
 test('the links of the alerts service are not taken for files of Alertmanager, but those are after a way back', () => {
   start();

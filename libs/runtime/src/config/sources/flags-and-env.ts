@@ -1,3 +1,4 @@
+import { ENV_DEFAULT_LISTEN_HOST } from '../address.ts';
 import { ENV_PREFIX, type Settable } from '../config-key.ts';
 import { type ConfigProblem, suggestion } from '../problem.ts';
 
@@ -101,6 +102,9 @@ class FlagReader implements Flags {
 
 export const ENV_CONFIG_FILE = `${ENV_PREFIX}CONFIG_FILE`;
 
+/** Tandem reads these variables too, but they set no key. */
+const OTHER_VARIABLES: ReadonlySet<string> = new Set([ENV_CONFIG_FILE, ENV_DEFAULT_LISTEN_HOST]);
+
 /**
  * Reads the `TANDEM_` variables. An empty variable counts as unset, because Compose files produce those for omitted
  * values. Unknown variables are only warnings, because Kubernetes injects its own for a service named "tandem"
@@ -111,7 +115,7 @@ export function readEnv(keys: readonly Settable[], env: Readonly<Record<string, 
   const assignments: Assignment[] = [];
   const problems: ConfigProblem[] = [];
   for (const [name, text] of Object.entries(env)) {
-    if (text === undefined || text === '' || !name.startsWith(ENV_PREFIX) || name === ENV_CONFIG_FILE) continue;
+    if (text === undefined || text === '' || !name.startsWith(ENV_PREFIX) || OTHER_VARIABLES.has(name)) continue;
     const key = byName.get(name);
     if (key !== undefined) assignments.push({ path: key.path, text, where: name });
     else if (!isFromKubernetes(name)) {

@@ -69,7 +69,15 @@ async function listeningOf(
     named === undefined ? await securityOf(config, createLogger({ level: 'error', format: log.format })) : undefined;
   const hasLeases = lease.driver === 'embedded' && services.includes('dedup');
   const needsFolder = stream.driver === 'embedded' || hasLeases || services.includes('alerts');
-  return chooseListening({ named, defaultPort, hasKey: true, security, folder: storage.path, needsFolder });
+  return chooseListening({
+    named,
+    defaultPort,
+    environment: process.env,
+    hasKey: true,
+    security,
+    folder: storage.path,
+    needsFolder,
+  });
 }
 
 async function runOnce(command: RunCommand, source: ConfigFile, host: RestartableProcess): Promise<number> {
