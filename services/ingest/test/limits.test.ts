@@ -84,11 +84,14 @@ describe.each(['v1', 'v2'] as const)('under the default limits, a %s request kee
     ['1,000 labels', () => [of({ labels: many })]],
     ['a long name and a long value', () => [of({ labels: { ['n'.repeat(5000)]: 'v'.repeat(60_000) } })]],
     ['150,000 samples', () => ['a', 'b', 'c'].map((name) => ({ ...of({ name }), samples: samplesOf(50_000) }))],
+    ['a series that fills several records', () => [{ ...of({}), samples: samplesOf(150_000) }, of({ name: 'b' })]],
+    ['10,000 clusters', () => Array.from({ length: 10_000 }, (_, at) => of({ cluster: `cache-${at}` }))],
   ])('%s', (_, make) => {
     const inputs = make();
     const plan = planned(inputs, protocol, settings);
     expect(plan.partial).toBeUndefined();
-    expect(plan.summary.samples).toBe(inputs.flatMap(({ samples }) => samples).length);
+    const samples = plan.records.map(({ headers }) => Number(headers?.['samples'] ?? 0));
+    expect(samples.reduce((sum, count) => sum + count)).toBe(inputs.flatMap((input) => input.samples).length);
   });
 });
 

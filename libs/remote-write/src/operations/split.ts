@@ -10,7 +10,8 @@ import { type HaLabels, scan, type Summary } from './scan.ts';
 import { type Sharding, shardOfTarget, targetsOfSeries } from './sharding.ts';
 import { nameWithSite, SiteLabel } from './site-label.ts';
 
-const DEFAULT_MAX_GROUPS = 4096;
+/** Each group takes about 2 KiB. A request of vmagent has up to 10,000 series, each of which may name another cluster. */
+const DEFAULT_MAX_GROUPS = 32_768;
 
 /** Each part of a 2.0 request gets its own copy of the symbols that it uses. All copies together may add this much. */
 const MAX_REPEATED_MIB = 64;
@@ -38,7 +39,7 @@ export interface SplitOptions extends HaLabels {
   readonly named?: NamedPair;
   /** Replaces {@link nameWithSite}, which names a cluster that is not `named`. */
   readonly nameOf?: (parts: NameParts, replica: string) => string;
-  /** More groups than this are refused (`too-many-groups`). Default 4096. */
+  /** More groups than this are refused (`too-many-groups`). Default 32,768. */
   readonly maxGroups?: number;
 }
 

@@ -22,7 +22,6 @@ import {
   scan,
   type Sharding,
   split,
-  splitBySize,
   type Summary,
   targetRuns,
   toCompact,
@@ -34,6 +33,7 @@ import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.
 import type { IngestSettings } from '../settings.ts';
 import { agentNotes } from './agent-records.ts';
 import { OPERATOR_LABELS, type RecognisedGroup, splitWithRecognised } from './operator-pairs.ts';
+import { divideBody } from './divide-body.ts';
 import type { IncomingRequest, RequestSummary } from './request.ts';
 import { isUnpaired, UnpairedSeries } from './unpaired-series.ts';
 
@@ -246,7 +246,7 @@ function addGroup(
   }
   // Aim below the limit using this body's compression ratio. Parts that are still too large are split again.
   const targetBytes = Math.floor((group.body.length * settings.maxRecordBytes * 0.8) / body.length);
-  const smaller = splitBySize(request.protocol, group.body, Math.min(targetBytes, group.body.length - 1));
+  const smaller = divideBody(request.protocol, group.body, Math.min(targetBytes, group.body.length - 1));
   if (!smaller.ok)
     return refuse(413, 'series-too-large', `one series exceeds the maximum record size: ${smaller.problem.message}`);
   for (const [index, part] of smaller.bodies.entries()) {
