@@ -1,6 +1,5 @@
 import type { LogRecord } from '@tandem/log';
-import { isFarAhead } from '@tandem/prometheus/series';
-import { labelValue } from '@tandem/promql';
+import { clusterOfSeries, isFarAhead } from '@tandem/prometheus/series';
 import { type Heirs, isIn, type PlacedAlert, RESOLVED_RETENTION_MS, splitSnapshot } from '@tandem/rules/alerts';
 import { LOOKBACK_MS, storedNameOf } from '@tandem/rules/groups';
 import {
@@ -175,7 +174,7 @@ export class AlertBoard {
   #homesOf(placed: PlacedAlert): ReturnType<OtherGroups['homesOf']> {
     const { heirs, settings } = this.#options;
     const { tenant } = placed.place;
-    const cluster = labelValue(placed.alert.labels, settings().clusterLabelOf(tenant));
+    const cluster = clusterOfSeries(placed.alert.labels, settings().clusterLabelOf(tenant));
     return heirs()
       .of(placed)
       .filter(({ planned }) => !isIn(planned, placed.place))

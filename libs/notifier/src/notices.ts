@@ -1,4 +1,13 @@
-import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import {
+  clusterOfSeries,
+  fingerprintOf,
+  type Label,
+  namingLabels,
+  pairOfSeries,
+  partsOfName,
+  RESOURCE_LABEL,
+  SITE_LABEL,
+} from '@tandem/prometheus/series';
 import { labelsOf, labelValue } from '@tandem/promql';
 import { MISSING_CLUSTERS, RESOLVED_RETENTION_MS } from '@tandem/rules/alerts';
 import { z } from 'zod';
@@ -105,8 +114,7 @@ export class Notices {
         if (nowMs - (endedAtMs ?? nowMs) > RESOLVED_RETENTION_MS || announced.isUnlisted === true) continue;
         const { labels, annotations, firedAtMs = 0, resolvedAtMs = 0 } = alert;
         const isDeadMansSwitch = CONSTANT.test(rule.expression);
-        const cluster = labelValue(labels, view.settings.clusterLabelOf(tenant));
-        const isMissing = isStopped || (cluster !== '' && labelValue(annotations, MISSING_CLUSTERS) === cluster);
+        const isMissing = isStopped || isOfMissingCluster(alert, view.settings.clusterLabelOf(tenant));
         if (isMissing && endedAtMs === undefined && !isDeadMansSwitch) this.held++;
         const isRepeated = !isPendingAgain && evaluatedAtMs - resolvedAtMs < RESOLVED_RETENTION_MS;
         notices.push({
@@ -151,9 +159,8 @@ export class Notices {
       this.#silentAtMs = nowMs;
       this.#reportedAtMs.set(hashOf(id), nowMs);
     }
-    const labels = labelsOf(
-      Object.entries({ ...extra, alertname: SILENT_CLUSTER_ALERT, [settings.clusterLabelOf(tenant)]: cluster }),
-    );
+    const naming = namingOf(cluster, settings.clusterLabelOf(tenant));
+    const labels = labelsOf(Object.entries({ ...extra, alertname: SILENT_CLUSTER_ALERT, ...naming }));
     const annotations = {
       summary: `No ${activity.isAgent === true ? 'agent' : 'replica'} of cluster ${cluster} is sending samples.`,
       description: `Tandem last heard from it at about ${new Date(heardAtMs).toISOString()}. Its alerts stay as they were, and no new ones fire. If it is gone for good, or goes on without "up", retire it with "tandem ha retire". If the name is only a label of some scrape targets, add it to dedup.names.labels.`,
@@ -173,6 +180,23 @@ export class Notices {
     const end = { resolvedAtMs: Math.max(atMs, heardAtMs), endedAtMs: atMs, isRepeated: false };
     return [{ ...notice, firedAtMs: atMs - 1, announcedAtMs: -Infinity, end }];
   }
+}
+
+function isOfMissingCluster(
+  { labels, annotations }: Pick<Notice, 'labels' | 'annotations'>,
+  clusterLabel: string,
+): boolean {
+  const missing = labelValue(annotations, MISSING_CLUSTERS);
+  if (missing === '') return false;
+  return missing === clusterOfSeries(labels, clusterLabel) || missing === pairOfSeries(labels, clusterLabel);
+}
+
+/** Returns the labels that name a cluster in its alert. Those of an Operator's pair are the ones that its series have. */
+function namingOf(cluster: string, clusterLabel: string): Readonly<Record<string, string>> {
+  const parts = namingLabels(clusterLabel).length > 1 && !cluster.startsWith('/') ? partsOfName(cluster) : undefined;
+  return parts === undefined
+    ? { [clusterLabel]: cluster }
+    : { [SITE_LABEL]: parts.site, [RESOURCE_LABEL]: parts.resource };
 }
 
 /** An alert that no rule produces is confirmed in each round. */

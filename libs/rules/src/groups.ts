@@ -34,5 +34,5 @@ export { hasSavedLeaves } from './plan/saved-leaves.ts';
 export { originsAmong } from './plan/moved-rules.ts';
 export { indexOf } from './evaluate/views.ts';
 export { alertsOnAbsence } from './plan/concerns.ts';
-export { CLUSTER, clusterLabelOf } from './plan/per-cluster.ts';
+export { CLUSTER, clusterLabelOf, withClusterLabels } from './plan/per-cluster.ts';
 export { LOOKBACK_MS } from './plan/series-program.ts';

@@ -144,20 +144,18 @@ describe('rules that run for each cluster', () => {
     const pipeline = await run(plan([{ name: 'g', rules }], NAMES).groups, async (own, minute) => {
       const samples = [{ timestampMs: own.nowMs, value: 1 }];
       for (const prometheus of minute === 0 ? ['p', 'q'] : ['p']) {
-        await own.write(
-          0,
-          [{ labels: toLabels({ __name__: 'up', cluster: 'kafka', prometheus }), samples }],
-          'operator',
-        );
+        await own.write(0, [{ labels: toLabels({ __name__: 'up', cluster: 'eu', prometheus }), samples }], 'operator');
       }
     });
     expect(valuesOf(pipeline.recorded(), '5 __name__ ')).toMatchObject({
-      '5 __name__ r:one prometheus p ': [1],
-      '5 __name__ r:one prometheus q ': ['stale'],
-      '5 __name__ ALERTS alertname A alertstate firing at p prometheus p ': [1],
-      '5 __name__ ALERTS alertname A alertstate firing at q prometheus q ': ['stale'],
+      '5 __name__ r:one cluster eu prometheus p ': [1],
+      '5 __name__ r:one cluster eu prometheus q ': ['stale'],
+      '5 __name__ ALERTS alertname A alertstate firing at p cluster eu prometheus p ': [1],
+      '5 __name__ ALERTS alertname A alertstate firing at q cluster eu prometheus q ': ['stale'],
     });
-    expect(valuesOf(pipeline.recorded(), '4 __name__ r:own')).toEqual({ '4 __name__ r:own prometheus p ': [1] });
+    expect(valuesOf(pipeline.recorded(), '4 __name__ r:own')).toEqual({
+      '4 __name__ r:own cluster eu prometheus p ': [1],
+    });
   });
 
   test('must not set the cluster label', () => {

@@ -19,12 +19,14 @@ export {
 } from './matcher.ts';
 export { MatcherSet } from './matcher-set.ts';
 export {
+  agentOfSeries,
   clusterOfSeries,
   labelsOfCluster,
-  labelsOfParts,
   type NameParts,
   namingLabels,
   operatorName,
+  pairOfSeries,
+  partialNamesOf,
   partsOfName,
   partsOfSeries,
   POD_LABEL,

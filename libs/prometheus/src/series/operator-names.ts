@@ -52,6 +52,16 @@ export function clusterOfSeries(labels: readonly Label[], clusterLabel: string):
   return resource === '' ? '' : joined({ site: '', resource });
 }
 
+/** Returns the name of the single agent that ingest takes a series without a replica label to be from. */
+export function agentOfSeries(labels: readonly Label[], clusterLabel: string): string {
+  return clusterLabel === RESOURCE_LABEL ? clusterOfSeries(labels, clusterLabel) : valueIn(labels, clusterLabel);
+}
+
+/** Returns the name of the Operator's pair that a series may be from, or an empty name. */
+export function pairOfSeries(labels: readonly Label[], clusterLabel: string): string {
+  return namingLabels(clusterLabel).length > 1 ? clusterOfSeries(labels, RESOURCE_LABEL) : '';
+}
+
 /**
  * Returns the labels for which {@link clusterOfSeries} gives a name, sorted by their names. An empty value stands for a
  * label that the series must lack.
@@ -66,7 +76,7 @@ export function labelsOfCluster(name: string, clusterLabel: string): readonly La
   return [{ name: clusterLabel, value: name }];
 }
 
-export function labelsOfParts({ site, resource }: NameParts): readonly Label[] {
+function labelsOfParts({ site, resource }: NameParts): readonly Label[] {
   return [
     { name: SITE_LABEL, value: site },
     { name: RESOURCE_LABEL, value: resource },
@@ -81,6 +91,13 @@ export function namingLabels(clusterLabel: string): readonly string[] {
 /** Returns what {@link clusterOfSeries} gives for the series of an Operator's pair under the cluster label `cluster`. */
 export function siteOfPair(name: string): string {
   return partsOfName(name)?.site ?? joined({ site: '', resource: name });
+}
+
+/** Returns what {@link clusterOfSeries} may give for a pair's series, or for results that have lost one of its labels. */
+export function partialNamesOf(name: string): readonly string[] {
+  const parts = partsOfName(name);
+  if (parts === undefined) return name === '' ? [] : [siteOfPair(name)];
+  return [parts.site, parts.resource, joined({ ...parts, site: '' })].filter((part) => part !== '');
 }
 
 function valueIn(labels: readonly Label[], name: string): string {

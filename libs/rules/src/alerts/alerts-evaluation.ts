@@ -1,5 +1,5 @@
-import type { Label } from '@tandem/prometheus/series';
-import { EvaluationError, joined, labelValue } from '@tandem/promql';
+import { clusterOfSeries, type Label } from '@tandem/prometheus/series';
+import { EvaluationError, joined } from '@tandem/promql';
 
 import { describeFailures } from '../evaluate/cluster-shares.ts';
 import type { RuleOutcome } from '../evaluate/merge-stage.ts';
@@ -251,7 +251,7 @@ export class AlertsEvaluation {
     const { memory, header, clusterLabel } = this.#options;
     const refusal = memory?.refusalOf(wanted, held, clusterLabel);
     if (refusal === undefined) return undefined;
-    this.#refused.push({ ...refusal, name, tenant: header.tenant, cluster: inputs?.cluster?.value ?? refusal.cluster });
+    this.#refused.push({ ...refusal, name, tenant: header.tenant, cluster: inputs?.cluster?.name ?? refusal.cluster });
     return refusal.problem;
   }
 
@@ -265,7 +265,7 @@ export class AlertsEvaluation {
   ): Next {
     const byCluster = new Map<string, Alert[]>(Array.from(inputs.keys(), (cluster) => [cluster, []]));
     for (const alert of before) {
-      const cluster = labelValue(alert.labels, name);
+      const cluster = clusterOfSeries(alert.labels, name);
       if (byCluster.get(cluster)?.push(alert) === undefined) byCluster.set(cluster, [alert]);
     }
     let room = MAX_ALERTS;

@@ -1,10 +1,10 @@
 import { type Value, wellFormed } from '@tandem/go/template';
 import type { Label } from '@tandem/prometheus/series';
-import { type Element, EvaluationError, labelsKey, sortedByName } from '@tandem/promql';
+import { type Element, EvaluationError, labelsKey, sortedByName, withLabels } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
-import { withLabel } from '@tandem/promql/vector';
 
 import { ALERT_NAME, type Alerting } from '../plan/alerting.ts';
+import type { RuleCluster } from '../plan/program.ts';
 import { dataOf, type External } from '../templates/data.ts';
 import type { Surroundings } from '../templates/functions.ts';
 import { AlertTemplate } from '../templates/template.ts';
@@ -29,7 +29,7 @@ interface Expanded {
 interface Share {
   /** How many alerts the other clusters have left for it. */
   readonly room?: number;
-  readonly cluster?: Label | undefined;
+  readonly cluster?: RuleCluster | undefined;
 }
 
 /** Templates are parsed when a rule first has a result, which most rules never have. */
@@ -46,10 +46,11 @@ export function expandResults(
   general: Surroundings & External,
   { room: roomForAlerts = MAX_ALERTS, cluster }: Share = {},
 ): Expanded {
-  const withCluster = (labels: readonly Label[]): readonly Label[] => (cluster ? withLabel(labels, cluster) : labels);
+  const withCluster = (labels: readonly Label[]): readonly Label[] =>
+    cluster ? withLabels(labels, cluster.labels) : labels;
   // The cluster label is an external label of the Prometheus for which the rule was written.
   const surroundings = { ...general, externalLabels: withCluster(general.externalLabels) };
-  const ruleLabels = rule.labels.filter(({ name }) => name !== cluster?.name);
+  const ruleLabels = rule.labels.filter(({ name }) => cluster?.labels.some((label) => label.name === name) !== true);
   if (elements.length > roomForAlerts)
     throw tooLarge(
       `${MAX_ALERTS - roomForAlerts + elements.length} alerts are more than the ${MAX_ALERTS} that a rule may have`,

@@ -1,5 +1,5 @@
 // The alerts of a group with a lane for each cluster have a snapshot for each, and now and then one for their tenant.
-import { labelValue } from '@tandem/promql';
+import { clusterOfSeries } from '@tandem/prometheus/series';
 import { entryOf } from '@tandem/runtime/maps';
 
 import { type Lane, laneOf } from '../lanes/lanes.ts';
@@ -15,7 +15,7 @@ export function laneOfSnapshot({ tenant, cluster }: Pick<Snapshot, 'tenant' | 'c
 export function splitSnapshot<Whole extends Snapshot>(whole: Whole, clusterLabel: string): readonly Whole[] {
   const byCluster = new Map<string, RuleAlerts[]>();
   for (const rule of whole.rules) {
-    for (const [cluster, alerts] of Map.groupBy(rule.alerts, ({ labels }) => labelValue(labels, clusterLabel)))
+    for (const [cluster, alerts] of Map.groupBy(rule.alerts, ({ labels }) => clusterOfSeries(labels, clusterLabel)))
       entryOf(byCluster, cluster, () => []).push({ ...rule, error: '', alerts });
   }
   return Array.from(byCluster, ([cluster, rules]) => ({ ...whole, cluster, isSummary: false, rules }));

@@ -1,4 +1,12 @@
 // What becomes of alerts while clusters are missing (rollup's SPEC.md, "Missing clusters").
+import {
+  clusterOfSeries,
+  type Label,
+  namingLabels,
+  pairOfSeries,
+  partialNamesOf,
+  partsOfSeries,
+} from '@tandem/prometheus/series';
 import { labelValue, sortedByName } from '@tandem/promql';
 
 import { alertsOnAbsence, ownLabelsOf } from '../plan/concerns.ts';
@@ -46,11 +54,12 @@ export function withoutMissing(
   next: (before: readonly Alert[], results: Results) => readonly Alert[],
 ): readonly Alert[] {
   const { planned, timeMs, before, results } = found;
-  const { label, clusters } = missing;
-  const concernOf = concernsOf(found, missing);
+  const { clusters } = missing;
+  const names = new MissingNames(missing);
+  const concernOf = concernsOf(found, missing, names);
   const newestMs = Math.max(...clusters.values());
   const stays = (alert: Alert): boolean => {
-    const cluster = labelValue(alert.labels, label);
+    const cluster = names.clusterOf(alert.labels);
     const state = stateOf(alert);
     const isOutdated = timeMs - (clusters.get(cluster) ?? newestMs) > (planned.rule.alerting?.forMs ?? 0);
     if (state === 'resolved' || (state === 'pending' && isOutdated)) return false;
@@ -62,10 +71,44 @@ export function withoutMissing(
   const evaluated = before.filter((alert) => !held.has(alert));
   const firing = new Set(evaluated.filter((alert) => stateOf(alert) === 'firing').map(keyOf));
   const counting = [...results].filter(([key, result]) => firing.has(key) || concernOf(result) !== 'missing');
-  return [...next(evaluated, new Map(counting)), ...held].map((alert) => withAnnotation(alert, missing));
+  return [...next(evaluated, new Map(counting)), ...held].map((alert) => withAnnotation(alert, clusters, names));
 }
 
-function concernsOf({ planned, origins }: Found, { label, clusters, areAll }: Missing): (alert: Result) => Concern {
+/** Reads from an alert's labels whether it is of a missing cluster. */
+class MissingNames {
+  readonly #missing: Missing;
+  readonly #partial: ReadonlySet<string>;
+
+  constructor(missing: Missing) {
+    this.#missing = missing;
+    this.#partial = new Set([...missing.clusters.keys()].flatMap(partialNamesOf));
+  }
+
+  /** Returns the cluster that the labels name, or an empty name if they leave it open. */
+  clusterOf(labels: readonly Label[]): string {
+    const { label, clusters } = this.#missing;
+    const cluster = clusterOfSeries(labels, label);
+    const named = [cluster, pairOfSeries(labels, label)].find((name) => clusters.has(name));
+    return named ?? (labelValue(labels, label) === '' || this.isPartial(labels) ? '' : cluster);
+  }
+
+  /**
+   * Whether the labels have only a part of a missing pair's name. While `eu/monitoring/k8s` is missing, an alert with
+   * `cluster="eu"` and no `prometheus` may be of that pair, or of another in `eu`.
+   */
+  isPartial(labels: readonly Label[]): boolean {
+    if (namingLabels(this.#missing.label).length === 1) return false;
+    const { site, resource } = partsOfSeries(labels);
+    if (site !== '') return resource === '' && this.#partial.has(site);
+    return this.#partial.has(resource);
+  }
+}
+
+function concernsOf(
+  { planned, origins }: Found,
+  { clusters, areAll }: Missing,
+  names: MissingNames,
+): (alert: Result) => Concern {
   const readsSeries = (planned.leaves?.length ?? 0) + (planned.historyLeaves?.length ?? 0) > 0;
   let known: { readonly missing: LabelIndex; readonly live: LabelIndex; readonly selectsLive: boolean } | undefined;
   const index = (): NonNullable<typeof known> => {
@@ -78,17 +121,17 @@ function concernsOf({ planned, origins }: Found, { label, clusters, areAll }: Mi
     };
   };
   return ({ labels }) => {
-    const cluster = labelValue(labels, label);
+    const cluster = names.clusterOf(labels);
     if (cluster !== '') return clusters.has(cluster) ? 'missing' : 'live';
     if (areAll) return readsSeries ? 'missing' : 'live';
     known ??= index();
-    if (!known.missing.agreesWith(labels)) return 'live';
+    if (!known.missing.agreesWith(labels)) return names.isPartial(labels) ? 'both' : 'live';
     return known.selectsLive || known.live.agreesWith(labels) ? 'both' : 'missing';
   };
 }
 
-function withAnnotation(alert: Alert, { label, clusters }: Missing): Alert {
-  const cluster = labelValue(alert.labels, label);
+function withAnnotation(alert: Alert, clusters: Missing['clusters'], names: MissingNames): Alert {
+  const cluster = names.clusterOf(alert.labels);
   if (stateOf(alert) === 'resolved' || (cluster !== '' && !clusters.has(cluster))) return alert;
   const others = alert.annotations.filter(({ name }) => name !== MISSING_CLUSTERS);
   const value = cluster || namesOf(clusters);

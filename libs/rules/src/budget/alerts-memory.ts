@@ -1,5 +1,4 @@
-import type { Label } from '@tandem/prometheus/series';
-import { labelValue } from '@tandem/promql';
+import { clusterOfSeries, type Label } from '@tandem/prometheus/series';
 import { FEW_ALERTS_BYTES, grownLabel, roomForAlerts } from '@tandem/runtime/memory';
 
 import type { Alert } from '../alerts/alert.ts';
@@ -60,6 +59,6 @@ export class AlertsMemory implements AlertRoom {
 
 /** Returns the value that a label has in most of some series, or the empty string. */
 function majorityOf(series: readonly (readonly Label[])[], name: string): string {
-  const byValue = Map.groupBy(series, (labels) => labelValue(labels, name));
+  const byValue = Map.groupBy(series, (labels) => clusterOfSeries(labels, name));
   return [...byValue].find(([, own]) => 2 * own.length > series.length)?.[0] ?? '';
 }

@@ -1,4 +1,4 @@
-import { labelValue } from '@tandem/promql';
+import { clusterOfSeries } from '@tandem/prometheus/series';
 import { roomForAlerts } from '@tandem/runtime/memory';
 
 import type { Alert } from '../alerts/alert.ts';
@@ -25,7 +25,7 @@ export class ReadBack {
   }
 
   add(alert: Alert): void {
-    const cluster = labelValue(alert.labels, this.#clusterLabel);
+    const cluster = clusterOfSeries(alert.labels, this.#clusterLabel);
     const heldBytes = this.#clusterBytes.get(cluster) ?? 0;
     if (heldBytes > roomForAlerts(this.#limitBytes, this.#bytes - heldBytes)) {
       this.isComplete = false;

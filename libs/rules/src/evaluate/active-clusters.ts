@@ -6,6 +6,11 @@ import { LOOKBACK_MS } from '../plan/series-program.ts';
 /** Only a sender whose timestamps jump about has more than a few. */
 const MAX_STRETCHES = 100;
 
+/** Returns the partial that says that a cluster is active. */
+export function presenceOf(cluster: string): GroupPartial {
+  return { labels: [{ name: CLUSTER, value: cluster }], partial: { numbers: [1] } };
+}
+
 /** Knows when the HA clusters of a tenant have had samples, including those that no rule selects. */
 export class ActiveClusters {
   /** The stretches of time (Unix ms) in which a cluster has had no gap as long as the lookback. */
@@ -20,12 +25,11 @@ export class ActiveClusters {
     else if (stretches.push({ fromMs, toMs }) > MAX_STRETCHES) stretches.shift();
   }
 
-  /** Returns a partial for each cluster with a sample in the lookback. A restart rereads that far. */
-  partialsAt(timeMs: number, isWanted: (cluster: string) => boolean): readonly GroupPartial[] {
+  /** Returns the clusters with a sample in the lookback. A restart rereads that far. */
+  activeAt(timeMs: number): readonly string[] {
     return [...this.#stretches]
-      .filter(([cluster]) => isWanted(cluster))
       .filter(([, stretches]) => stretches.some(({ fromMs, toMs }) => fromMs <= timeMs && toMs + LOOKBACK_MS > timeMs))
-      .map(([value]) => ({ labels: [{ name: CLUSTER, value }], partial: { numbers: [1] } }));
+      .map(([cluster]) => cluster);
   }
 
   /** Forgets what no evaluation needs, and returns the time of the earliest that is still to come. */

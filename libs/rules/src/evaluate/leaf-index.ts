@@ -1,4 +1,4 @@
-import type { Label } from '@tandem/prometheus/series';
+import { type Label, namingLabels } from '@tandem/prometheus/series';
 import { type LabelFilter, labelValue, seriesKey } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { entryOf } from '@tandem/runtime/maps';
@@ -72,6 +72,6 @@ function decidingLabelsOf(leaf: Leaf, tenant: string): readonly string[] | undef
   return [
     ...program.matchers.map(({ name }) => name),
     ...(aggregation?.by.mode === 'by' ? aggregation.by.labels : []),
-    ...(perCluster === undefined ? [] : [clusterLabelOf(perCluster, tenant)]),
+    ...(perCluster === undefined ? [] : namingLabels(clusterLabelOf(perCluster, tenant))),
   ];
 }

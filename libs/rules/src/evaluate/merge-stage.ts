@@ -1,11 +1,10 @@
-import { type Label, sharedLabel } from '@tandem/prometheus/series';
+import { clusterOfSeries, type Label, labelsOfCluster, sharedLabel } from '@tandem/prometheus/series';
 import {
   distinct,
   type Element,
   EvaluationError,
   groupByLabels,
   joined,
-  labelValue,
   type LastRecorded,
   SeriesSet,
   TYPE_AND_UNIT,
@@ -17,7 +16,7 @@ import type { Alerting } from '../plan/alerting.ts';
 import type { Lack } from '../plan/losses.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
-import type { Clusters, Inputs, Leaf, Origins } from '../plan/program.ts';
+import type { Clusters, Inputs, Leaf, Origins, RuleCluster } from '../plan/program.ts';
 import { isAlerting, isRecordedAs, recordElements, storable } from '../plan/rule.ts';
 import { overLimitProblem } from '../plan/tenant-leaves.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
@@ -190,7 +189,7 @@ function evaluateInEachCluster(
   const problem = describeFailures(all.map(({ cluster, outcome }) => ({ cluster, error: outcome.problem })));
   if (problem === undefined) return { ok: true, elements };
   const failed = new Set(all.flatMap(({ cluster, outcome }) => (outcome.ok ? [] : [cluster.value])));
-  const kept = [...last.series.values()].filter(({ labels }) => failed.has(labelValue(labels, name)));
+  const kept = [...last.series.values()].filter(({ labels }) => failed.has(clusterOfSeries(labels, name)));
   return { ok: true, elements, problem, kept };
 }
 
@@ -259,7 +258,9 @@ function inputsOfRules(
   if (group.perCluster === undefined) return (rule) => failuresOf(rule).map(failing)[0] ?? inputsFor(rule);
   const name = clusterLabelOf(group.perCluster, tenant);
   // All of a cluster is in one partition, which is therefore the primary of its constants.
-  const shares = new ClusterShares(all, (share, value) => inputsOf(share, timeMs, true, sharedLabel({ name, value })));
+  const shares = new ClusterShares(all, (share, cluster) =>
+    inputsOf(share, timeMs, true, { name: cluster, labels: labelsOfCluster(cluster, name).map(sharedLabel) }),
+  );
   return (rule) => {
     const byCluster = shares.inputsFor(rule, group.isLabel);
     for (const failure of failuresOf(rule)) {
@@ -277,7 +278,12 @@ function failingWith(problem: string): Partials {
   return { ofStream: fail, ofHistory: fail };
 }
 
-function inputsOf({ ofStream, ofHistory }: Partials, timeMs: number, isPrimary: boolean, cluster?: Label): Inputs {
+function inputsOf(
+  { ofStream, ofHistory }: Partials,
+  timeMs: number,
+  isPrimary: boolean,
+  cluster?: RuleCluster,
+): Inputs {
   const merged = new Map<string, readonly Element[]>();
   const elementsOf = (leaf: Leaf): readonly Element[] =>
     entryOf(merged, leaf.id, () => mergePartials(leaf, ofStream(leaf)));

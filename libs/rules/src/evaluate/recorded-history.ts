@@ -1,4 +1,4 @@
-import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { fingerprintOf, type Label, partialNamesOf } from '@tandem/prometheus/series';
 import type { Element, Value } from '@tandem/promql';
 import type { GroupPartial } from '@tandem/promql/aggregate';
 import type { ProvisionalTick } from '@tandem/promql/window';
@@ -91,15 +91,24 @@ export class RecordedHistory {
     if (series !== UNSELECTED) stage.provisional.add(series, tick, value);
   }
 
-  /** Tells by their cluster label whose results a leaf reads. One without that label counts as live. */
+  /**
+   * Tells by their cluster label whose results a leaf reads. One without that label counts as live. While
+   * `eu/monitoring/k8s` is missing, a result of `eu` counts as both, because `eu` may have other pairs.
+   */
   originsOf(tenant: string, leaf: Leaf, timeMs: number, missing: MissingClusters): Origins {
     const stage = this.windows.stages.get(tenant);
-    const lastSeenMs = (cluster: string): number | undefined => missing.get(laneOf(tenant, cluster));
-    const isLive = (cluster: string): boolean => lastSeenMs(cluster) === undefined;
+    const isLive = (cluster: string): boolean => !missing.has(laneOf(tenant, cluster));
+    const partlyMissing = new Map<string, number>();
+    for (const [lane, seenMs] of missing)
+      if (tenantOf(lane) === tenant)
+        for (const part of partialNamesOf(clusterOf(lane) ?? '')) partlyMissing.set(part, seenMs);
+    const lastSeenMs = (cluster: string): number | undefined =>
+      missing.get(laneOf(tenant, cluster)) ?? partlyMissing.get(cluster);
     const evaluate = (timeOf: ClusterTimes): readonly GroupPartial[] =>
       stage?.evaluate(timeMs, leaf, timeOf, stage.provisional) ?? [];
     const live = evaluate((cluster) => (isLive(cluster) ? timeMs : undefined));
-    const selectsLive = live.length === 0 && stage?.selects(leaf, isLive) === true;
+    const selectsLive =
+      live.length === 0 && stage?.selects(leaf, (cluster) => lastSeenMs(cluster) === undefined) === true;
     return { missing: evaluate(lastSeenMs), live, selectsLive };
   }
 

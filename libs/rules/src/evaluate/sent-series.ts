@@ -1,11 +1,11 @@
 // Joins the series that senders send under a recorded name with the recorded ones (rollup's SPEC.md, "Sent and
 // recorded series").
 import { fingerprintOf } from '@tandem/prometheus/series';
-import { filterLabels, renameLabel, WITHOUT_METADATA } from '@tandem/promql';
+import { filterLabels, WITHOUT_METADATA } from '@tandem/promql';
 import { type GroupPartial, singleAggregator } from '@tandem/promql/aggregate';
 import type { SampleSource } from '@tandem/promql/window';
 
-import { CLUSTER, clusterLabelOf } from '../plan/per-cluster.ts';
+import { clusterLabelOf, withClusterLabels } from '../plan/per-cluster.ts';
 import type { Leaf } from '../plan/program.ts';
 import type { ClusterTimes } from './leaf-state.ts';
 import { type SourceStage, UNSELECTED } from './source-stage.ts';
@@ -36,7 +36,7 @@ export function evaluateWithSent(
   const counting: GroupPartial[] = [];
   const replaced = new Set<number>();
   for (const each of sent) {
-    const { high, low } = fingerprintOf(clusterLabel ? renameLabel(each.labels, CLUSTER, clusterLabel) : each.labels);
+    const { high, low } = fingerprintOf(clusterLabel ? withClusterLabels(each.labels, clusterLabel) : each.labels);
     const twin = stage?.find(high, low) ?? UNSELECTED;
     if (twin !== UNSELECTED) {
       if (leaf.sent?.isPreferred !== true && stage?.goesOn(twin, timeMs, leaf, store) === true) continue;

@@ -1,6 +1,6 @@
 import type { FloatHistogram } from '@tandem/prometheus/histogram';
-import type { Label } from '@tandem/prometheus/series';
-import { FingerprintMap, labelValue } from '@tandem/promql';
+import { clusterOfSeries, type Label, partsOfName, SITE_LABEL, siteOfPair } from '@tandem/prometheus/series';
+import { FingerprintMap } from '@tandem/promql';
 import type { GroupPartial } from '@tandem/promql/aggregate';
 import {
   clearWindow,
@@ -23,7 +23,7 @@ import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { type ClusterLabels, type Leaf, windowInMemoryOf } from '../plan/program.ts';
 import { isSaved } from '../plan/saved-leaves.ts';
 import { LOOKBACK_MS } from '../plan/series-program.ts';
-import { ActiveClusters } from './active-clusters.ts';
+import { ActiveClusters, presenceOf } from './active-clusters.ts';
 import { type AlertTurns, beforeTurn, type Turn } from './alert-turns.ts';
 import { failedStepOf } from './failed-steps.ts';
 import { Holes } from './holes.ts';
@@ -231,6 +231,16 @@ export class SourceStage {
     return this.#shares;
   }
 
+  /**
+   * Returns the cluster that a sender's own series are of. That is the sender's name, unless ingest has recognised the
+   * Operator's labels: the series of `eu/monitoring/k8s` are then of `eu`.
+   */
+  clusterOfSender(sender: string): string {
+    if (this.#clusterLabel !== SITE_LABEL || sender === '' || this.#shares.has(sender)) return sender;
+    const site = siteOfPair(sender);
+    return this.#shares.get(site)?.has(sender) === true || partsOfName(sender) !== undefined ? site : sender;
+  }
+
   clusterOf(series: number): string {
     return this.#shareOf[series]?.cluster ?? '';
   }
@@ -281,7 +291,7 @@ export class SourceStage {
       this.#ids.set(high, low, UNSELECTED);
       return UNSELECTED;
     }
-    const name = this.#clusterLabel === '' ? sender : labelValue(labels, this.#clusterLabel);
+    const name = this.#clusterLabel === '' ? sender : clusterOfSeries(labels, this.#clusterLabel);
     const pair = this.#goesByLabel ? name : sender;
     const hasRoom = ({ state, cluster: own = pair }: LeafPlace): boolean =>
       joined.includes(state) || this.shortages.wholeFromMs(state.leaf, own) !== Infinity;
@@ -491,7 +501,8 @@ export class SourceStage {
       timeMs < this.shortages.wholeFromMs(leaf, cluster) ? undefined : own(cluster);
     const partials = this.#leafOf(id)?.evaluate(ifWhole, this.#storageOf(leaf, timeMs, store, leftOut)) ?? [];
     if (listsClusters !== true) return partials;
-    return [...partials, ...this.clusters.partialsAt(timeMs, (cluster) => timeOf(cluster) !== undefined)];
+    const active = this.clusters.activeAt(timeMs).map((pair) => this.clusterOfSender(pair));
+    return [...partials, ...active.filter((cluster) => timeOf(cluster) !== undefined).map(presenceOf)];
   }
 
   /** Whether a series has not ended by the end of a leaf's window, and has a sample within the lookback of that. */

@@ -1,3 +1,4 @@
+import { RESOURCE_LABEL, SITE_LABEL } from '@tandem/prometheus/series';
 import { except, intersect, type LabelFilter, NO_LABELS, type Value, WITHOUT_NAME } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 
@@ -71,7 +72,8 @@ export function compileRules(
 
 function refuseClusterLabel({ group: { perCluster }, written }: RuleNode): void {
   const names = perCluster === undefined ? [] : [perCluster.general, ...perCluster.ofTenants.map(({ label }) => label)];
-  const label = written.labels.find(({ name }) => names.includes(name));
+  const naming = names.includes(RESOURCE_LABEL) ? [...names, SITE_LABEL] : names;
+  const label = written.labels.find(({ name }) => naming.includes(name));
   if (label === undefined) return;
   refuse(
     `the label "${label.name}" tells the results of the clusters apart: remove it from the rule`,

@@ -28,7 +28,7 @@ export function inlineRules(selector: Selector, scope: Scope, compile: Compile):
   return (inputs) => {
     const { cluster } = inputs;
     const valueOf = (labels: readonly Label[], name: string): string =>
-      name === cluster?.name ? cluster.value : labelValue(labels, name);
+      cluster?.labels.find((label) => label.name === name)?.value ?? labelValue(labels, name);
     const selected: Element[] = [];
     for (const { rule, program } of programs) {
       for (const element of storable(recordElements(program(inputs), rule))) {

@@ -1,5 +1,6 @@
 // The leaves of a group that runs for each cluster (see "Rules for each cluster" in rollup's SPEC.md).
-import { filterLabels, type LabelFilter, NO_LABELS, renameLabel } from '@tandem/promql';
+import { clusterOfSeries, type Label, labelsOfCluster } from '@tandem/prometheus/series';
+import { filterLabels, type LabelFilter, labelValue, NO_LABELS, withLabels } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 
 import type { Leaf } from './program.ts';
@@ -16,6 +17,21 @@ export function clusterLabelOf({ general, ofTenants }: ClusterLabels, tenant: st
   return ofTenants.find((own) => own.tenant === tenant)?.label ?? general;
 }
 
+/** Replaces the labels that name a series' cluster with {@link CLUSTER}. */
+function withClusterName(labels: readonly Label[], clusterLabel: string): readonly Label[] {
+  const value = clusterOfSeries(labels, clusterLabel);
+  if (value === '') return labels;
+  const naming = labelsOfCluster(value, clusterLabel);
+  const others = labels.filter((label) => naming.every(({ name }) => name !== label.name));
+  return withLabels(others, [{ name: CLUSTER, value }]);
+}
+
+/** Gives a partial the labels back that {@link CLUSTER} stands for. */
+export function withClusterLabels(labels: readonly Label[], clusterLabel: string): readonly Label[] {
+  const name = labelValue(labels, CLUSTER);
+  return name === '' ? labels : withLabels(filterLabels(labels, WITHOUT_CLUSTER), labelsOfCluster(name, clusterLabel));
+}
+
 /** Makes a leaf keep the clusters apart, and send all of a cluster to one merge partition. */
 export function forEachCluster(leaf: Leaf, names: ClusterLabels, isOnPrimary: boolean): Leaf {
   const { id, relabel, aggregation } = leaf;
@@ -28,7 +44,7 @@ export function forEachCluster(leaf: Leaf, names: ClusterLabels, isOnPrimary: bo
     relabelsOnlyCluster: relabel === undefined,
     relabel: (labels, tenant) => {
       const own = relabel === undefined ? labels : relabel(labels, tenant);
-      return own && renameLabel(filterLabels(own, WITHOUT_CLUSTER), clusterLabelOf(names, tenant), CLUSTER);
+      return own && withClusterName(filterLabels(own, WITHOUT_CLUSTER), clusterLabelOf(names, tenant));
     },
     ...(aggregation &&
       by?.mode === 'by' && { aggregation: { ...aggregation, by: { ...by, labels: [...by.labels, CLUSTER] } } }),

@@ -21,8 +21,8 @@ export interface Inputs {
   readonly last: LastRecorded;
   /** If a group runs for each cluster, a rule is evaluated on each of these in place of the inputs of all clusters. */
   readonly clusters?: Clusters;
-  /** The cluster to which the inputs are limited. Their elements lack this label. */
-  readonly cluster?: Label | undefined;
+  /** The cluster to which the inputs are limited. Their elements lack its labels. */
+  readonly cluster?: RuleCluster | undefined;
   /** Tells an alerting rule whose series it reads. */
   readonly origins?: () => Origins;
   /** Applies the matchers that a template has computed for the selector at a position in its query. */
@@ -45,11 +45,18 @@ export interface ClusterLabels {
   readonly ofTenants: readonly { readonly tenant: string; readonly label: string }[];
 }
 
+/** One of the clusters for which a rule runs. */
+export interface RuleCluster {
+  readonly name: string;
+  /** The labels that its results get, sorted by name. One with an empty value is removed from them. */
+  readonly labels: readonly Label[];
+}
+
 /** The inputs of a rule that runs for each cluster. */
 export interface Clusters {
   /** The name of the tenant's cluster label. */
   readonly name: string;
-  /** By the value of that label, which is empty for the series without it. */
+  /** By the cluster's name, which is empty for the series that name none. */
   readonly inputs: ReadonlyMap<string, Inputs>;
 }
 

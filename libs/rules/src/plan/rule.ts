@@ -12,7 +12,7 @@ import {
 } from '@tandem/promql/syntax';
 
 import { ALERT_STATE, type Alerting, ALERTS, ALERTS_FOR_STATE, isTemplateQuery } from './alerting.ts';
-import type { ClusterLabels } from './program.ts';
+import type { ClusterLabels, RuleCluster } from './program.ts';
 
 /** The name and labels that a rule gives its output. */
 export interface RecordedAs {
@@ -92,7 +92,11 @@ export interface Refusal {
  *
  * @throws {EvaluationError} if two results end up with the same labels
  */
-export function recordElements(elements: readonly Element[], rule: RecordedAs, cluster?: Label): readonly Element[] {
+export function recordElements(
+  elements: readonly Element[],
+  rule: RecordedAs,
+  cluster?: RuleCluster,
+): readonly Element[] {
   if (elements.length === 0) return elements;
   const set = labelsSetBy(rule, cluster);
   const recorded = elements.map(({ labels, value }) => ({ labels: withLabels(labels, set), value }));
@@ -102,15 +106,15 @@ export function recordElements(elements: readonly Element[], rule: RecordedAs, c
 /** A rule that runs for each cluster needs its own labels many times in one evaluation. */
 const ownLabels = new WeakMap<RecordedAs, readonly Label[]>();
 
-function labelsSetBy(rule: RecordedAs, cluster: Label | undefined): readonly Label[] {
+function labelsSetBy(rule: RecordedAs, cluster: RuleCluster | undefined): readonly Label[] {
   let own = ownLabels.get(rule);
   if (own === undefined) {
     const all = rule.record === '' ? rule.labels : [{ name: METRIC_NAME, value: rule.record }, ...rule.labels];
     ownLabels.set(rule, (own = all.map(sharedLabel).sort((a, b) => compareText(a.name, b.name))));
   }
   if (cluster === undefined) return own;
-  const before = own.filter(({ name }) => compareText(name, cluster.name) < 0);
-  return [...before, cluster, ...own.slice(before.length).filter(({ name }) => name !== cluster.name)];
+  const others = own.filter(({ name }) => cluster.labels.every((label) => label.name !== name));
+  return [...others, ...cluster.labels].sort((a, b) => compareText(a.name, b.name));
 }
 
 /** Drops values that a store would reject. Prometheus drops them too, so dependent rules never see them. */

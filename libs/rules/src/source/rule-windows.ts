@@ -4,7 +4,7 @@ import type { TenantWindows } from '../evaluate/tenant-windows.ts';
 
 type Samples = 'find' | 'open' | 'moveTo' | 'add' | 'addHistogram' | 'addStaleMarker' | 'addPast' | 'onDropped';
 type Activity = 'markSeen' | 'passTime' | 'clusters' | 'activeSinceMs';
-type Selection = 'metrics' | 'clusterOf' | 'leavesOf' | 'selections' | 'shares' | 'overLimit';
+type Selection = 'metrics' | 'clusterOf' | 'clusterOfSender' | 'leavesOf' | 'selections' | 'shares' | 'overLimit';
 
 /** Takes the samples of one tenant. */
 export type TenantSeries = Pick<SourceStage, Samples | Activity | Selection>;

@@ -120,10 +120,11 @@ export class Queries {
   ): readonly Element[] {
     if (pattern === undefined || actual === undefined) return [];
     const computed = actual.matchers.filter((_, at) => pattern.matchers[at]?.value.includes(COMPUTED));
-    // The series of one cluster lack its label.
-    const { cluster } = this.#inputs;
-    if (computed.some(({ name, matches }) => name === cluster?.name && !matches(cluster.value))) return [];
-    const matchers = computed.filter(({ name }) => name !== cluster?.name);
+    // The series of one cluster lack its labels.
+    const ofCluster = this.#inputs.cluster?.labels ?? [];
+    const isOfCluster = ({ name }: Matcher): boolean => ofCluster.some((label) => label.name === name);
+    if (!matchesAll(computed.filter(isOfCluster), ofCluster)) return [];
+    const matchers = computed.filter((matcher) => !isOfCluster(matcher));
     // Each alert asks for its own series, so a search through all of them would take quadratic time.
     const equal = matchers.find(({ type }) => type === '=');
     const valueOf = ({ labels }: Element): string => labelValue(labels, equal?.name ?? '');

@@ -7,7 +7,7 @@ import type { AlertWhy, KnownEpisode, WhyEvaluation } from '@tandem/api/why';
 import { type RecordReader, topicName } from '@tandem/log';
 import { alertIdOf } from '@tandem/notifier';
 import { readElections } from '@tandem/pairs';
-import type { Label } from '@tandem/prometheus/series';
+import { clusterOfSeries, type Label } from '@tandem/prometheus/series';
 import { readWaits, type RuleWait } from '@tandem/rollup/offline';
 import { clusterLabelsOf } from '@tandem/rule-sources';
 import {
@@ -143,7 +143,7 @@ async function waitsOf({ log, config, running }: WhySources, question: WhyQuesti
   const topic = topicName(config.stream.kafka.topic_prefix, 'rollups');
   const { general, ofTenants } = clusterLabelsOf(config.dedup);
   const label = ofTenants.find((each) => each.tenant === tenant)?.label ?? general;
-  const cluster = labels.find((each) => each.name === label)?.value;
+  const cluster = clusterOfSeries(labels, label) || undefined;
   const hasRule = ({ group: id, isOnlyRecording }: RuleWait): boolean =>
     running.groups
       .filter((group) => idOf(group) === id)

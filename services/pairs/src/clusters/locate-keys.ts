@@ -1,7 +1,7 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import { parseSelector } from '@tandem/admin/text/series-selector';
 import { partitionOf } from '@tandem/log';
-import type { Label } from '@tandem/prometheus/series';
+import { type Label, pairOfSeries, POD_LABEL } from '@tandem/prometheus/series';
 import { clusterKey, shardKey, type SpreadCluster, spreadOf } from '@tandem/records';
 import { shardOfLabels, type TenantLabels } from '@tandem/remote-write';
 
@@ -51,6 +51,9 @@ function labelsOf(
 ): readonly Label[] {
   const parsed = parseSelector(series);
   if (!parsed.ok) throw CommandExit.usage(`cannot read SERIES: ${parsed.problem}`);
+  const given = Array.from(parsed.matchers, ([name, value]) => ({ name, value }));
+  if (pairOfSeries(given, clusterLabel) === cluster)
+    return given.filter(({ name }) => name !== POD_LABEL && !extraReplicaLabels.includes(name));
   const seriesCluster = parsed.matchers.get(clusterLabel);
   if (seriesCluster !== undefined && seriesCluster !== cluster) {
     throw CommandExit.usage(`SERIES belongs to cluster ${JSON.stringify(seriesCluster)}`);

@@ -3,8 +3,9 @@ import type { Matchers } from '@tandem/admin/text/series';
 import { parseSelector } from '@tandem/admin/text/series-selector';
 import type { LabelsOf } from '@tandem/dedup';
 import { partitionOf } from '@tandem/log';
+import { namingLabels, pairOfSeries, partsOfName, partsOfSeries, POD_LABEL } from '@tandem/prometheus/series';
 import { shardKey } from '@tandem/records';
-import { shardOfLabels } from '@tandem/remote-write';
+import { recognisesOperator, shardOfLabels } from '@tandem/remote-write';
 
 import { type ClusterName, findCluster } from '../clusters/cluster-name.ts';
 
@@ -23,8 +24,11 @@ export interface SeriesQuery {
 export function findSeriesCluster(known: readonly ClusterName[], query: SeriesQuery, labelsOf: LabelsOf): ClusterName {
   const { tenant, cluster = '', matchers } = query;
   const name = cluster === '' ? clusterOfSeries(known, query, labelsOf) : findCluster(known, { tenant, cluster });
-  const { replicaLabel, extraReplicaLabels = [] } = labelsOf(name.tenant);
-  const named = [replicaLabel, ...extraReplicaLabels].find((label) => matchers.has(label));
+  const labels = labelsOf(name.tenant);
+  const { replicaLabel, extraReplicaLabels = [] } = labels;
+  const named = [replicaLabel, ...extraReplicaLabels, ...(recognisesOperator(labels) ? [POD_LABEL] : [])].find(
+    (label) => matchers.has(label),
+  );
   if (named !== undefined) {
     const replica = JSON.stringify(named);
     throw CommandExit.usage(`SERIES must not name a replica (label ${replica}): all of them are shown`);
@@ -40,9 +44,16 @@ function clusterOfSeries(
 ): ClusterName {
   const labelOf = (tenantName: string | undefined): string => labelsOf(tenantName).clusterLabel;
   const candidates = known.filter((name) => tenant === undefined || name.tenant === tenant);
-  const matching = candidates.filter((name) => matchers.get(labelOf(name.tenant)) === name.cluster);
+  const matching = clustersNamedBy(matchers, candidates, labelOf);
   const [cluster, other] = new Set(matching.map((name) => name.cluster));
-  if (other !== undefined) throw CommandExit.usage('SERIES names clusters of several tenants: name one with --tenant');
+  if (other !== undefined) {
+    const isOneTenant = new Set(matching.map((name) => name.tenant)).size === 1;
+    throw CommandExit.usage(
+      isOneTenant
+        ? `SERIES fits the clusters ${JSON.stringify(cluster)} and ${JSON.stringify(other)}: name one with --cluster`
+        : 'SERIES names clusters of several tenants: name one with --tenant',
+    );
+  }
   if (cluster !== undefined) return findCluster(matching, { tenant, cluster });
   const labels = [...new Set([tenant, ...candidates.map((name) => name.tenant)].map(labelOf))];
   const requested = labels.map((label) => matchers.get(label) ?? '').find((value) => value !== '');
@@ -55,6 +66,26 @@ function clusterOfSeries(
   const owners = others.map((name) => `${JSON.stringify(name.tenant)} (label ${JSON.stringify(labelOf(name.tenant))})`);
   const message = `cannot find cluster ${JSON.stringify(requested)} by this label: it belongs to tenant ${owners.join(', ')}`;
   throw CommandExit.failed(message);
+}
+
+/** A pair of the Prometheus Operator is found by both `cluster` and `prometheus`, or failing all else by one of them. */
+function clustersNamedBy(
+  matchers: Matchers,
+  candidates: readonly ClusterName[],
+  labelOf: (tenant: string) => string,
+): readonly ClusterName[] {
+  const labels = Array.from(matchers, ([name, value]) => ({ name, value }));
+  const { site, resource } = partsOfSeries(labels);
+  const hasPart = ({ tenant, cluster }: ClusterName): boolean => {
+    const parts = namingLabels(labelOf(tenant)).length > 1 ? partsOfName(cluster) : undefined;
+    return site === '' ? parts?.resource === resource : resource === '' && parts?.site === site;
+  };
+  const isPair = ({ tenant, cluster }: ClusterName): boolean => pairOfSeries(labels, labelOf(tenant)) === cluster;
+  const hasLabel = ({ tenant, cluster }: ClusterName): boolean => matchers.get(labelOf(tenant)) === cluster;
+  const byTenant = Map.groupBy(candidates, ({ tenant }) => tenant);
+  return [...byTenant.values()].flatMap(
+    (own) => [isPair, hasLabel, hasPart].map((fits) => own.filter(fits)).find(({ length }) => length > 0) ?? [],
+  );
 }
 
 function missingMatcher(labels: readonly string[]): string {

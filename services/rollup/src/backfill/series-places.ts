@@ -1,6 +1,6 @@
 import { readToBarrier, type RecordReader } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
-import { fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { agentOfSeries, fingerprintOf, type Label, pairOfSeries } from '@tandem/prometheus/series';
 import { FingerprintMap, labelValue, matchesAll, sortedLabels } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { HEADER, isWatermark } from '@tandem/records';
@@ -44,6 +44,8 @@ export class SeriesPlaces {
   /** An index into `#places`, or {@link SKIPPED} for a series that is not selected. */
   readonly #ids = new FingerprintMap();
   readonly #places: Place[] = [];
+  /** The names of the senders. They tell the series of an Operator's pair from those of a plain one. */
+  readonly #clusters = new Set<string>();
   /** The selections by the metric that they name, or else under the empty string. */
   readonly #byMetric: ReadonlyMap<string, readonly RawSelection[]>;
   /** The labels of a selected series that the stream has now. */
@@ -78,7 +80,9 @@ export class SeriesPlaces {
 
   learnFromPart(partition: number, { tenant, high, low, name }: PartSeries): void {
     if (tenant !== this.#options.tenant || this.#ids.get(high, low) !== undefined) return;
-    this.#ids.set(high, low, this.#places.push({ partition, cluster: decodeName(name).cluster }) - 1);
+    const { cluster } = decodeName(name);
+    this.#clusters.add(cluster);
+    this.#ids.set(high, low, this.#places.push({ partition, cluster }) - 1);
   }
 
   find(labels: readonly Label[]): Place | undefined {
@@ -92,12 +96,14 @@ export class SeriesPlaces {
     if (known !== undefined) return known;
     const { tenant, clusterLabel, layout, partitions, unpairedPartitions } = this.#options;
     const { low } = fingerprintOf(labels);
-    const cluster = labelValue(labels, clusterLabel);
+    const pair = pairOfSeries(labels, clusterLabel);
+    const cluster = pair !== '' && this.#clusters.has(pair) ? pair : agentOfSeries(labels, clusterLabel);
     if (cluster === '') return { cluster, partition: (low >>> 0) % unpairedPartitions };
     return { cluster, partition: partitionOfSeries({ tenant, cluster, labels }, layout.spread, partitions) };
   }
 
   #readerOf(tenant: string, place: Place): SampleReader {
+    this.#clusters.add(place.cluster);
     const ignore = (): void => undefined;
     return {
       series: (high, low, labels) => {

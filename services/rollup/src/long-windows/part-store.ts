@@ -1,5 +1,5 @@
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
-import { labelValue } from '@tandem/promql';
+import { agentOfSeries } from '@tandem/prometheus/series';
 import type { TimeRange } from '@tandem/promql/window';
 import type { WindowPart } from '@tandem/records';
 import { clusterLabelOf } from '@tandem/rules/groups';
@@ -286,7 +286,7 @@ export class PartStore {
       const { cluster: stored, labels } = decodeName(name);
       // A part from before `renew --by-cluster` names no cluster for a series without a replica.
       const goesByLabel = stored === '' && part.stage === 'source' && byLabels !== undefined;
-      const cluster = goesByLabel ? labelValue(labels, clusterLabelOf(byLabels, tenant)) : stored;
+      const cluster = goesByLabel ? agentOfSeries(labels, clusterLabelOf(byLabels, tenant)) : stored;
       const owner =
         cluster === '' ? part.partition : partitionOfSeries({ tenant, cluster, labels }, spread, partitions);
       return owner === author.partition;

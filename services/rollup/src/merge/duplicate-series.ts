@@ -1,6 +1,6 @@
 import type { Label } from '@tandem/prometheus/series';
 import { seriesKey } from '@tandem/promql';
-import { CLUSTER, clusterLabelOf, indexOf, isEvaluation, type PlannedGroup } from '@tandem/rules/groups';
+import { clusterLabelOf, indexOf, isEvaluation, type PlannedGroup, withClusterLabels } from '@tandem/rules/groups';
 import { type Lane, tenantOf } from '@tandem/rules/lanes';
 
 import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
@@ -19,9 +19,10 @@ export class DuplicateSeries {
         (leaf) => partials.get(indexOf(planned, 'on-time', leaf)) ?? [],
       );
       const { perCluster } = planned.group;
-      const cluster = perCluster && clusterLabelOf(perCluster, tenantOf(lane));
+      const asSent = (labels: readonly Label[]): readonly Label[] =>
+        perCluster === undefined ? labels : withClusterLabels(labels, clusterLabelOf(perCluster, tenantOf(lane)));
       if (duplicates.length > 0)
-        this.#byLane.set(lane, new Set(duplicates.map(({ labels }) => seriesKey(asSent(labels, cluster)))));
+        this.#byLane.set(lane, new Set(duplicates.map(({ labels }) => seriesKey(asSent(labels)))));
     }
   }
 
@@ -36,10 +37,4 @@ export class DuplicateSeries {
     };
     return { forwarded: partOf(false), withheld: partOf(true) };
   }
-}
-
-/** The partials of a group that runs for each cluster have renamed the tenant's cluster label. */
-function asSent(labels: readonly Label[], cluster: string | undefined): readonly Label[] {
-  if (cluster === undefined) return labels;
-  return labels.map((label) => (label.name === CLUSTER ? { name: cluster, value: label.value } : label));
 }

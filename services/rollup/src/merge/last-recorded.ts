@@ -1,7 +1,7 @@
 import { readToBarrier } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
-import type { Label } from '@tandem/prometheus/series';
-import { type Element, labelValue, seriesKey, sortedLabels, type Value } from '@tandem/promql';
+import { clusterOfSeries, type Label } from '@tandem/prometheus/series';
+import { type Element, seriesKey, sortedLabels, type Value } from '@tandem/promql';
 import { HEADER, isFederated, isSubquerySteps } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
 import {
@@ -93,7 +93,7 @@ export class RecordedOutput {
 
 export function laneOfResult(planned: PlannedGroup, tenant: string, labels: readonly Label[]): Lane {
   const names = hasLanePerCluster(planned) ? planned.group.perCluster : undefined;
-  return laneOf(tenant, names && labelValue(labels, clusterLabelOf(names, tenant)));
+  return laneOf(tenant, names && clusterOfSeries(labels, clusterLabelOf(names, tenant)));
 }
 
 /** The series that a rule group last recorded, by tenant. Each cluster can have its last results at another time. */

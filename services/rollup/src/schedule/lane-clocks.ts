@@ -116,8 +116,7 @@ export class LaneClocks implements Clocks {
     if (waiting.stopMs === 0) return this.#ofAll(own, ownGroups, isUrgent);
     const times = own.flatMap((sender) => {
       // Other senders may have series of many clusters, or share one.
-      if (!sender.hasClock || sender.name.cluster !== clusterOf(lane))
-        return this.#ofAll([sender], ownGroups, isUrgent);
+      if (!sender.hasClock || !this.#isOwn(sender, lane)) return this.#ofAll([sender], ownGroups, isUrgent);
       // Dedup holds the watermark back while a backlog may come, and does not move it in an idle partition. A retired
       // cluster will send no backlog, so rollup measures its silence by the horizon instead.
       const usualMs = sender.standing === 'retired' ? this.#atMs - waiting.watermarkDelayMs : -Infinity;
@@ -126,6 +125,11 @@ export class LaneClocks implements Clocks {
     });
     // The bound is for a cluster that sends, but never catches up. Memory and restarts grow with its lag.
     return times.length === 0 ? undefined : Math.max(Math.min(...times), this.#watermarkMs - 2 * waiting.stopMs);
+  }
+
+  #isOwn({ name: { tenant, cluster } }: SenderClock, lane: Lane): boolean {
+    const own = clusterOf(lane);
+    return cluster === own || this.#present.windows.stages.get(tenant)?.clusterOfSender(cluster) === own;
   }
 
   sendersOf(lane: Lane): readonly SenderClock[] {

@@ -253,7 +253,8 @@ export class SourceEvaluator {
     const lastSeen = new Map<string, Map<string, LastSeen>>();
     const missing = new Map<Lane, number>();
     for (const sender of isAwaited(linked, group.laneScheme.kind) ? senders : []) {
-      const { tenant, cluster } = sender.name;
+      const { tenant, cluster: name } = sender.name;
+      const cluster = isPerTenant ? name : (this.windows.stages.get(tenant)?.clusterOfSender(name) ?? name);
       const seen = includes(group.laneScheme.laneOf(tenant, cluster))
         ? sender.lastSeenAt(timeMs, this.#waiting().stopMs)
         : undefined;

@@ -2,7 +2,7 @@ import { LATE_MS } from '@tandem/aggregates/forms';
 import { Inventory, type Seen } from '@tandem/aggregates/savings';
 import { hasRecords, type LogRecord, type RecordReader } from '@tandem/log';
 import { fromMessage, type HistogramMessage } from '@tandem/prometheus/histogram';
-import type { Label } from '@tandem/prometheus/series';
+import { type Label, pairOfSeries } from '@tandem/prometheus/series';
 import { FingerprintMap, labelValue, sortedLabels, type Value } from '@tandem/promql';
 import { HEADER, isAggregates, isBody } from '@tandem/records';
 import { type Family, inflate, type SampleReader, strip, toV1 } from '@tandem/remote-write';
@@ -56,8 +56,11 @@ export class InventoryReader {
     const readers = new Map<string, TenantReader>();
     const described = new Set<string>();
     const readerOf = (own: string): TenantReader => {
+      const clusterLabel = clusterLabelOf(clusters, own);
       const isInCluster = (labels: readonly Label[]): boolean =>
-        cluster === undefined || labelValue(labels, clusterLabelOf(clusters, own)) === cluster;
+        cluster === undefined ||
+        labelValue(labels, clusterLabel) === cluster ||
+        pairOfSeries(labels, clusterLabel) === cluster;
       return entryOf(readers, own, () => new TenantReader(inventory, own, isInCluster));
     };
     for (let partition = (await this.#log.partitions(topic)) - 1; partition >= 0; partition--) {

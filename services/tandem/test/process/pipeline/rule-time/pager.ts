@@ -16,6 +16,7 @@ export interface Post {
   readonly at: number;
   readonly name: string;
   readonly cluster: string | undefined;
+  readonly prometheus?: string | undefined;
   readonly isFiring: boolean;
   readonly since: number;
   readonly missing: string | undefined;
@@ -73,6 +74,7 @@ export class Pager {
           at: secondsOf(now()),
           name,
           cluster,
+          prometheus: labels.find((label) => label.name === 'prometheus')?.value,
           isFiring: endsAtMs > now(),
           since: secondsOf(startsAtMs),
           missing,
