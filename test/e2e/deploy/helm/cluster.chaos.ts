@@ -129,10 +129,9 @@ describeWith('on an API server that enforces the restricted Pod Security Standar
     });
 
     test('as is the Prometheus that the values for kube-prometheus-stack describe', async () => {
-      // The stack passes these values on to its Prometheus, under the same names but for two.
-      const { alertingEndpoints, prometheusExternalLabelNameClear, ...rest } = stackValues().prometheus.prometheusSpec;
-      const cleared = prometheusExternalLabelNameClear === true ? { prometheusExternalLabelName: '' } : {};
-      const spec = { ...rest, ...cleared, alerting: { alertmanagers: alertingEndpoints } };
+      // The stack passes these values on to its Prometheus, under the same names but for one.
+      const { alertingEndpoints, ...rest } = stackValues().prometheus.prometheusSpec;
+      const spec = { ...rest, alerting: { alertmanagers: alertingEndpoints } };
       const resource = { apiVersion: 'monitoring.coreos.com/v1', kind: 'Prometheus', metadata: { name: 'k8s' }, spec };
       expect(await objectionsTo([resource])).toEqual([]);
     });

@@ -96,8 +96,6 @@ interface StackValues {
     prometheusSpec: {
       remoteWrite: [{ url: string }];
       alertingEndpoints: [{ name: string; port: string }];
-      externalLabels?: { prometheus?: string };
-      prometheusExternalLabelNameClear?: boolean;
     };
   };
 }

@@ -215,13 +215,6 @@ describeWith('the Helm chart', () => {
     expect(named(ofKind(manifests, 'ServiceMonitor'), 'tandem').metadata.labels).toHaveProperty('release');
   });
 
-  test('has values for that stack which clear the Operator’s cluster label exactly where they set their own', () => {
-    const blocks = documentedValues('kube-prometheus-stack') as ReturnType<typeof stackValues>[];
-    for (const { prometheusSpec: spec } of blocks.map(({ prometheus }) => prometheus)) {
-      expect(spec.prometheusExternalLabelNameClear ?? false).toBe(spec.externalLabels?.prometheus !== undefined);
-    }
-  });
-
   test.each<[string, object]>([
     ['image.repository is required', { image: {} }],
     ['replicaCount', { dedup: { replicaCount: 3 } }],
