@@ -90,7 +90,6 @@ export const REPORTED = [
   'tandem_log_damaged_batches_total',
   'tandem_log_expired_positions_total',
   'tandem_log_replaced_topics_total',
-  'tandem_log_trim_refused',
   'tandem_config_last_reload_successful',
   'tandem_config_refused_at_start',
   'tandem_config_awaiting_restart',

@@ -10,6 +10,8 @@ export const ALWAYS_REPORTED = [
   'tandem_dedup_cluster_waiting_samples',
   'tandem_dedup_discarded_samples_total',
   'tandem_dedup_settings_info',
+  'tandem_log_backlog_overdue',
+  'tandem_log_trim_refused',
   'tandem_rollup_rule_files_info',
   'tandem_stream_reads_compact',
   'tandem_task_trouble',

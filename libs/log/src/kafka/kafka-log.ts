@@ -30,7 +30,7 @@ import { SessionTimeout } from './group/session-timeout.ts';
 import { Fetcher } from './read/fetcher.ts';
 import { Offsets } from './read/offsets.ts';
 import { type ReadContext, readPartition } from './read/partition-reader.ts';
-import { APPEND_TIME, TIMESTAMP_TYPE } from './topics/configuration.ts';
+import { APPEND_TIME, type Replication, TIMESTAMP_TYPE } from './topics/configuration.ts';
 import { Seals } from './topics/seal.ts';
 import { type Alteration, KafkaTopicAdmin } from './topics/topic-admin.ts';
 import type { KafkaSasl, SocketFactory } from './wire/connection.ts';
@@ -328,6 +328,12 @@ export class KafkaLog implements Log {
    */
   unreachableBrokers(timeoutMs: number): Promise<ReadonlyMap<string, string>> {
     return this.#query('reach Kafka', () => this.#cluster.unreachableBrokers(timeoutMs));
+  }
+
+  /** Returns the fewest replicas that a partition of a topic has, and the number of live brokers. */
+  replication(topic: string): Promise<Replication> {
+    this.#expectOpen();
+    return retryOrFail(this.#timeoutMs, `count the replicas of "${topic}"`, () => this.#cluster.replication(topic));
   }
 
   /** Returns the `broker.rack` of the live brokers that have one. */

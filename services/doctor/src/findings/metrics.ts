@@ -125,6 +125,14 @@ const ROWS: readonly Row[] = [
     link: '#/system',
   },
   {
+    metrics: ['tandem_log_backlog_overdue'],
+    when: ({ value }) => value > 0,
+    health: 'warning',
+    problem: (list) => `The backlog of ${list('consumer')} is older than the retention time, so Kafka’s topics grow.`,
+    remedy: 'Bring that back or remove it from the configuration, before a broker is short of space.',
+    link: '#/system',
+  },
+  {
     metrics: ['tandem_forward_retention_used_ratio'],
     when: (series, facts) => series.value >= NEAR_RETENTION && !hasLost(series, facts),
     health: 'failing',

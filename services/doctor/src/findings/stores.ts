@@ -14,6 +14,7 @@ import { describeError } from '@tandem/runtime/errors';
 
 import type { DoctorConfig } from '../config.ts';
 import type { Installation } from '../installation.ts';
+import { internalTopicFindings } from './internal-topics.ts';
 import { rackFindings } from './rack.ts';
 import { examineTopics, type WithTopics } from './topics.ts';
 
@@ -77,7 +78,8 @@ async function examineReachable(installation: WithTopics, log: Log, timeoutMs: n
   if (unreachable.length > 0) return { facts: [], findings: unreachable };
   const { facts, findings } = await examineTopics(installation, log);
   const { client_rack: rack = '' } = installation.config.stream.kafka;
-  return { facts, findings: [...findings, ...(rack === '' ? [] : rackFindings(rack, await kafka.racks()))] };
+  const ofRack = rack === '' ? [] : rackFindings(rack, await kafka.racks());
+  return { facts, findings: [...findings, ...(await internalTopicFindings(kafka)), ...ofRack] };
 }
 
 const FULL_BYTES = 64 * 1024 ** 2;

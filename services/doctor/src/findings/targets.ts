@@ -7,7 +7,7 @@ import type { MetricName } from '../reported-metrics.ts';
 import { type Facts, grew, listed, seriesOf } from './facts.ts';
 import { failing, warning } from './finding.ts';
 
-export const RAISE_RETENTION = 'the log’s disk space, and storage.max_size or stream.samples_retention_size if set';
+export const RAISE_RETENTION = 'the log’s room (its disk, storage.max_size or stream.samples_retention_size)';
 
 export const CHECK_DAMAGE = 'Compare the offsets in Tandem’s log with the damage that "tandem log verify" lists.';
 

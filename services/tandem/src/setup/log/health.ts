@@ -60,12 +60,25 @@ export const LOG_METRICS = {
     help: '1 for each topic on Kafka from which this process may not delete delivered samples, so that they pile up.',
     labels: ['topic'],
   }),
+  overdue: gauge({
+    name: 'tandem_log_backlog_overdue',
+    help: '1 for each store or service whose backlog on Kafka is older than the retention time, so that the topics grow.',
+    labels: ['consumer'],
+  }),
   diskFull: gauge({
     name: 'tandem_log_disk_full',
     help: '1 while the embedded log refuses samples for lack of space, by storage.path. It is absent until that first happens.',
     labels: ['path'],
   }),
 };
+
+/** What makes Kafka's topics grow beyond the retention time. */
+export interface TopicGrowth {
+  /** The consumers whose backlog is older than that, as in `forward to mimir`. */
+  readonly overdue: readonly string[];
+  /** The topics from which delivered samples may not be deleted. */
+  readonly untrimmed: readonly string[];
+}
 
 /** Every service fails again and again on a full disk, which would bury the one line that has the remedy. */
 export function echoesFullDisk({ error, cause, remedy }: LogFields): boolean {
@@ -140,9 +153,12 @@ export class LogHealth {
     this.#metrics.harmfulSettings.set(count);
   }
 
-  reportUntrimmed(topics: readonly string[]): void {
-    this.#metrics.untrimmed.reset();
-    for (const topic of topics) this.#metrics.untrimmed.set({ topic }, 1);
+  reportGrowth({ overdue, untrimmed }: TopicGrowth): void {
+    const metrics = this.#metrics;
+    metrics.overdue.reset();
+    metrics.untrimmed.reset();
+    for (const consumer of overdue) metrics.overdue.set({ consumer }, 1);
+    for (const topic of untrimmed) metrics.untrimmed.set({ topic }, 1);
   }
 
   /** Publishes the size and the damage of the embedded log from now on. */

@@ -1,12 +1,13 @@
 import { FORWARDED } from '@tandem/admin/log/embedded';
 import { readTargetRegistry } from '@tandem/admin/log/target-registry';
+import { type Instance, seriesOf } from '@tandem/admin/status/instances';
 import { LogError, physicalTopicName, type TopicId, topicName } from '@tandem/log';
 import type { Trouble } from '@tandem/notifier';
 import type { Component, Supervisor } from '@tandem/runtime/lifecycle';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import { openKafka } from './drivers.ts';
-import type { LogHealth } from './health.ts';
+import type { LogHealth, TopicGrowth } from './health.ts';
 import { needsOf, type Readers } from './needs.ts';
 import { consumerName } from './space.ts';
 import { type TrimmedLog, type TrimResult, trimTopics } from './trim.ts';
@@ -14,7 +15,7 @@ import { type TrimmedLog, type TrimResult, trimTopics } from './trim.ts';
 interface TrimmerOptions {
   readonly readers: Readers;
   readonly supervisor: Supervisor;
-  readonly health: Pick<LogHealth, 'reportUntrimmed'>;
+  readonly health: Pick<LogHealth, 'reportGrowth'>;
   readonly logger: Logger;
 }
 
@@ -35,7 +36,7 @@ export class Trimmer implements Component {
   readonly name = 'trimming';
   readonly #options: TrimmerOptions;
   readonly #stopping = new AbortController();
-  #troubles: readonly Trouble[] = [];
+  #growth: TopicGrowth = { overdue: [], untrimmed: [] };
 
   constructor(options: TrimmerOptions) {
     this.#options = options;
@@ -57,9 +58,14 @@ export class Trimmer implements Component {
     this.#stopping.abort();
   }
 
-  /** Returns the pages of the last pass. */
-  troubles(): readonly Trouble[] {
-    return this.#troubles;
+  /** Returns the pages of the last pass and of what the instances report, so that rollup can page for forward. */
+  troubles(instances: readonly Instance[]): readonly Trouble[] {
+    const overdue = seriesOf(instances, 'tandem_log_backlog_overdue').flatMap(({ labels }) => labels['consumer'] ?? []);
+    const untrimmed = seriesOf(instances, 'tandem_log_trim_refused').flatMap(({ labels }) => labels['topic'] ?? []);
+    return [
+      ...Array.from(new Set([...this.#growth.overdue, ...overdue]), backlogTrouble),
+      ...Array.from(new Set([...this.#growth.untrimmed, ...untrimmed]), refusalTrouble),
+    ];
   }
 
   /** Trims the topics of this process' services once. @throws {LogError} */
@@ -109,7 +115,6 @@ export class Trimmer implements Component {
   #report({ overdue, hasDropped, refusals }: TrimResult): void {
     const { readers, health, logger } = this.#options;
     const consumers = overdue.map((group) => consumerName(group, readers.initial.stream.kafka.topic_prefix));
-    health.reportUntrimmed([...refusals.keys()]);
     for (const cause of new Set(refusals.values()))
       logger.error({ cause, remedy: ALLOW_TRIMMING }, 'delivered samples pile up in Kafka');
     if (hasDropped) {
@@ -118,7 +123,8 @@ export class Trimmer implements Component {
     }
     // The later stages of rollup hold their positions back on purpose, and a replay is old from its start.
     const paged = consumers.filter((consumer) => /^(?:dedup$|rollup$|forward to )/u.test(consumer));
-    this.#troubles = [...paged.map(backlogTrouble), ...[...refusals.keys()].map(refusalTrouble)];
+    this.#growth = { overdue: paged, untrimmed: [...refusals.keys()] };
+    health.reportGrowth(this.#growth);
   }
 }
 

@@ -85,11 +85,11 @@ describeWith('trimming the topics on Kafka', () => {
       const trimmer = new Trimmer({
         readers: { services, initial: this.config, current: () => this.config, layoutVersion },
         supervisor: new Supervisor({ logger: NO_LOGGER, metrics }),
-        health: { reportUntrimmed: (topics) => void (this.untrimmed = topics) },
+        health: { reportGrowth: ({ untrimmed }) => void (this.untrimmed = untrimmed) },
         logger: NO_LOGGER,
       });
       await trimmer.trim(log, Date.now());
-      return trimmer.troubles().map(({ labels }) => labels);
+      return trimmer.troubles([]).map(({ labels }) => labels);
     }
 
     async startOf(name: string): Promise<number> {
