@@ -46,7 +46,8 @@ ${forwardTo({ healthy, dead })}
     bytes += body.length;
     if (sentMs.size % 8 === 0) await until(() => arrivedMs().has(timeMs), { what: 'the healthy store to keep up' });
   }
-  await until(() => arrivedMs().size === sentMs.size, { what: 'all samples at the healthy store' });
+  await until(() => arrivedMs().size >= sentMs.size, { what: 'all samples at the healthy store' });
+  expect(arrivedMs()).toEqual(sentMs);
 
   await pager.untilTold({ alertname: 'TandemLogFilling', consumer: 'forward to dead' });
   await process.waitForLine(/has removed the oldest undelivered records.*forward\.dead/u);

@@ -69,7 +69,7 @@ describeWith('trimming the topics on Kafka', () => {
 
     /** Commits a position, and stays in the group. */
     async consume(group: string, name: string, position: number): Promise<Membership> {
-      const committed = Promise.withResolvers<void>();
+      const committed = Promise.withResolvers<unknown>();
       const onClaim = async (claim: Claim): Promise<void> => {
         await claim.commit(position).then(committed.resolve, committed.reject);
         await whenAborted(claim.signal);
