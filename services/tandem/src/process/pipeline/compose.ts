@@ -13,6 +13,7 @@ import { publishBodyPasses } from '../../setup/log/body-passes.ts';
 import { instancesTopicOf } from '../../setup/log/drivers.ts';
 import { needsOf, type Readers } from '../../setup/log/needs.ts';
 import { pauseWatch } from '../../setup/log/pause-watch.ts';
+import { Trimmer } from '../../setup/log/trimmer.ts';
 import { requiredTopics } from '../../setup/log/window-topics.ts';
 import { clientSecretFiles } from '../../setup/secret-files.ts';
 import { alertsHostsOf, securityOf } from '../../setup/security.ts';
@@ -117,6 +118,7 @@ async function pipelineParts(
   };
   const watch = onLayoutChange && layoutWatch(log, onLayoutChange, supervisor);
   const pause = pauseWatch({ log, config, supervisor, logger: logger.child({ component: 'log' }) });
+  const trimmer = new Trimmer({ readers, health, supervisor, logger: logger.child({ component: 'log' }) });
   const hasAlerts = built.routes.some(({ path }) => path === '/api/v2/*');
   // The other services share the configuration, and often the machine, so they must leave that port free.
   const hasSenders = hasAlerts || built.routes.some(({ takesSamples }) => takesSamples);
@@ -183,13 +185,14 @@ async function pipelineParts(
       ...(watch === undefined ? [] : [watch]),
       ...built.components,
       ...(options.services.includes('ingest') ? [pause] : []),
+      trimmer,
       encoding,
       findings,
       acceptingConfig(options),
     ],
     reloadables,
     loadedFiles: options.files?.all ?? [],
-    pages: pipelinePages({ ...options, log, isTls, instances, config: current, putAlerts: built.putAlerts }),
+    pages: pipelinePages({ ...options, log, trimmer, isTls, instances, config: current, putAlerts: built.putAlerts }),
     secretFiles: () => [...clientSecretFiles(current()), ...security.secretFiles()],
   };
 }

@@ -3,6 +3,7 @@ import type { RepartitionedLog } from '@tandem/log';
 import { isAlerting } from '@tandem/rule-sources/config';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
+import type { Trimmer } from '../../setup/log/trimmer.ts';
 import { localService, type TroubleSource } from '../trouble-pages.ts';
 import { limitTroubles } from './limit-troubles.ts';
 import { LogTroubles } from './log-troubles.ts';
@@ -14,6 +15,7 @@ interface PagesOptions
     Pick<BuiltServices, 'putAlerts'> {
   readonly log: RepartitionedLog;
   readonly config: () => TandemConfig;
+  readonly trimmer: Pick<Trimmer, 'troubles'>;
 }
 
 /** Says what a process of the pipeline pages for, and whom. */
@@ -30,10 +32,15 @@ export function pipelinePages(options: PagesOptions): TroubleSource {
     return findOwnService({ log, config, isLocal: false, isExpected: false });
   };
   return {
-    troubles: async () => [
-      ...(embedded === undefined ? [] : ofLog.at(performance.now(), embedded.usage())),
-      ...(readsReports ? limitTroubles((await instances()).instances) : []),
-    ],
+    troubles: async () => {
+      const reported = readsReports ? (await instances()).instances : [];
+      return [
+        ...(embedded === undefined
+          ? options.trimmer.troubles(reported)
+          : ofLog.at(performance.now(), embedded.usage())),
+        ...limitTroubles(reported),
+      ];
+    },
     settings: async () => {
       const { notifierSettings } = await import('./notifier.ts');
       const { alerting, externalUrl } = notifierSettings({ ...options, config: config() });
