@@ -1,6 +1,6 @@
 // Kafka's brokers know no consumers, so they keep samples for long. Tandem deletes those that have been delivered.
 import { encodeRegistry, readTargetRegistry } from '@tandem/admin/log/target-registry';
-import { firstRecordFrom, LogError } from '@tandem/log';
+import { firstRecordFrom, lastRecordBefore, LogError } from '@tandem/log';
 import type { Need, Needs } from '@tandem/log/embedded';
 import type { KafkaLog } from '@tandem/log/kafka';
 
@@ -123,9 +123,13 @@ async function currentNeeds({ log, prefix, needs }: TrimOptions): Promise<(topic
   };
 }
 
-/** A consumer that is behind also keeps the `keepMs` before its first unread record, which it reads again at a start. */
+/**
+ * At a start, a consumer reads the `keepMs` before its position again. That time counts from the brokers' timestamps, so
+ * that neither a long stop nor a wrong clock on this machine takes those records.
+ */
 async function planOf(place: Place, { groups, keepMs, shownAs }: Need, { log, signal }: TrimOptions): Promise<Plan> {
   const { topic, partition, start, end, expired } = place;
+  const source = { topic, partition, signal };
   let unneeded = expired;
   const overdue: string[] = [];
   for (const group of groups) {
@@ -133,11 +137,11 @@ async function planOf(place: Place, { groups, keepMs, shownAs }: Need, { log, si
     // A consumer whose position lies before the start counts a loss, even if only markers lay between.
     unneeded = Math.min(unneeded, from);
     // The last record may be followed by a transaction marker, which consumers never see.
-    const unread =
-      from < end ? await firstRecordFrom(log, { topic, partition, signal }, { from, until: end }) : undefined;
-    if (unread === undefined) continue;
-    if (unread.offset < expired) overdue.push(shownAs?.get(group) ?? group);
-    unneeded = Math.min(unneeded, await log.offsetAt(topic, partition, unread.timestampMs - keepMs));
+    const unread = from < end ? await firstRecordFrom(log, source, { from, until: end }) : undefined;
+    if (unread !== undefined && unread.offset < expired) overdue.push(shownAs?.get(group) ?? group);
+    const reached = unread ?? (await lastRecordBefore(log, source, end, start));
+    if (reached === undefined) continue;
+    unneeded = Math.min(unneeded, await log.offsetAt(topic, partition, reached.timestampMs - keepMs));
   }
   return { ...place, unneeded: Math.max(start, unneeded), overdue };
 }

@@ -80,7 +80,10 @@ describeWith('trimming the topics on Kafka', () => {
     }
 
     /** Makes one pass, and returns the labels of the pages. */
-    async trim(services: readonly string[], { log = this.log, layoutVersion = 0 } = {}): Promise<readonly object[]> {
+    async trim(
+      services: readonly string[],
+      { log = this.log, layoutVersion = 0, aheadMs = 0 } = {},
+    ): Promise<readonly object[]> {
       const metrics = createMetrics({ version: '1', processMetrics: false });
       const trimmer = new Trimmer({
         readers: { services, initial: this.config, current: () => this.config, layoutVersion },
@@ -88,7 +91,7 @@ describeWith('trimming the topics on Kafka', () => {
         health: { reportGrowth: ({ untrimmed }) => void (this.untrimmed = untrimmed) },
         logger: NO_LOGGER,
       });
-      await trimmer.trim(log, Date.now());
+      await trimmer.trim(log, Date.now() + aheadMs);
       return trimmer.troubles([]).map(({ labels }) => labels);
     }
 
@@ -123,6 +126,13 @@ describeWith('trimming the topics on Kafka', () => {
     await other.leave();
     expect(await site.trim(['forward'])).toEqual([]);
     expect(await site.startOf('deduped')).toBe(EXPIRED);
+  });
+
+  test('a clock that is ahead does not take the history that a restart reads', async () => {
+    const site = await new Site().fill('samples');
+    await site.consume('dedup', 'samples', HOURS);
+    await site.trim(['dedup'], { aheadMs: 24 * HOUR_MS });
+    expect(await site.startOf('samples')).toBe(HOURS - 1);
   });
 
   test('the topic of an earlier layout waits for nobody', async () => {
