@@ -134,8 +134,8 @@ describeWith('a change of stream.driver to a Kafka with IAM and fixed segments',
   });
 
   test('lets apply change the retention', async () => {
-    const { exit, output } = await topics('apply --stream.samples-retention-time=7h');
-    expect(output).toMatch(/samples: retention\.ms from 6h to 7h.*cannot set segment\.ms/su);
+    const { exit, output } = await topics('apply --stream.samples-retention-time=5w');
+    expect(output).toMatch(/samples: retention\.ms from 4w to 5w.*cannot set segment\.ms/su);
     expect(exit.code).toBe(0);
   });
 
