@@ -9,14 +9,18 @@ import {
   acquireKafka,
   kafka,
   launch,
+  launchTandem,
   runTandem,
   TANDEM,
   tempDir,
   type TempDir,
   uniquePrefix,
+  until,
   withoutTestVariables,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
+
+import { SteadySender } from '../../harness/load/steady-sender.ts';
 
 const describeWith = await requires(kafka);
 
@@ -109,5 +113,27 @@ describeWith('on Kafka', () => {
     await log.close();
     const { code, output } = await run('forward');
     expect([code === 0, output]).toEqual([false, expect.stringMatching(BOTH_LINES)]);
+  });
+
+  test('undelivered samples of the embedded log are left behind only at the operator’s word', async () => {
+    await using stack = new AsyncDisposableStack();
+    const { brokers } = stack.adopt(await acquireKafka(), (broker) => broker.stop());
+    const up = await launchTandem({ command: 'up', config: JSON.stringify(STORE), dir: join(folder.path, 'etc') });
+    stack.defer(async () => {
+      await up.stop();
+    });
+    const sender = new SteadySender({ url: up.url, cluster: 'prod', replica: 'a', intervalMs: 1000 });
+    sender.start();
+    await until(() => sender.sent.length > 2, { what: 'samples to be acknowledged' });
+    await sender.stop();
+    await up.stop();
+
+    const prefix = uniquePrefix('first-start');
+    configure({ stream: { driver: 'kafka', partitions: 1, kafka: { brokers, topic_prefix: prefix } } });
+    expect(await run('topics', 'create', '--storage.path=other-machine')).toMatchObject({ code: 0 });
+    const { code, output } = await run('forward');
+    expect([code === 0, output]).toEqual([false, expect.stringContaining('has undelivered samples')]);
+    expect(await run('topics', 'create', '--empty')).toMatchObject({ code: 0 });
+    await startAndStop();
   });
 });

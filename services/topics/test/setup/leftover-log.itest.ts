@@ -36,7 +36,7 @@ test.each([
   await log.createTopics(topicSettings({ prefix: '', partitions: 1 }));
   const record = { topic: 'deduped', partition: 0, key: null, value: new Uint8Array(1) };
   await log.append([{ ...record, headers: { samples: '3' } }, record]);
-  const committed = Promise.withResolvers<void>();
+  const committed = Promise.withResolvers<unknown>();
   await log.join({ group, topics: ['deduped'], onClaim: (claim) => claim.commit(position).then(committed.resolve) });
   await committed.promise;
   await log.close();
