@@ -64,9 +64,14 @@ export class TargetLimits {
   fallBack(detail: string): void {
     if (this.#protocol === 'v1') return;
     this.#protocol = 'v1';
-    const fields = { target: this.#target.name, detail };
-    if (this.#target.negotiates) this.#logger.info(fields, 'store does not take remote write 2.0, so it gets 1.0');
-    else this.#logger.warn(fields, 'store does not support remote write 2.0; sending 1.0 until the next restart');
+    const { name: target, negotiates } = this.#target;
+    // The 415 in the detail of a target that negotiates comes from the Negotiator, and not from the store.
+    if (negotiates) this.#logger.info({ target }, 'store does not take remote write 2.0, so it gets 1.0');
+    else
+      this.#logger.warn(
+        { target, detail },
+        'store does not support remote write 2.0; sending 1.0 until the next restart',
+      );
   }
 
   /** Ends the fallback of a target that negotiates. */
