@@ -132,7 +132,11 @@ function changes(driver: 'embedded' | 'kafka'): void {
     const { rejects } = await listRejects(log, `${prefix}rejects`, {}, 10, await readTargetRegistry(log, prefix));
     expect(rejects).toMatchObject([{ target: 'old' }]);
     first.answer = () => 204;
-    const context = { ...contextOf(targets), signal: new AbortController().signal };
+    const context = {
+      ...contextOf(targets),
+      replicaLabelOf: () => '__replica__',
+      signal: new AbortController().signal,
+    };
     for await (const { outcome } of retryRejects(context, {}, () => undefined)) expect(outcome).toBe('delivered');
     expect(await arrived(first, 'refused')).toEqual(['refused']);
   });
