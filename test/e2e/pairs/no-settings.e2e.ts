@@ -78,7 +78,7 @@ function launchScraper({ job, target, labels, urls, isVersion2 = false }: Scrape
     remote_write: urls.map((url) => ({
       url: url + WRITE_PATH,
       queue_config: { batch_send_deadline: '200ms' },
-      ...(isVersion2 && { protobuf_message: 'io.prometheus.write.v2.Request' }),
+      ...(isVersion2 && { protobuf_message: 'io.prometheus.write.v2.Request', send_native_histograms: true }),
     })),
   };
   return kept(launchPrometheus({ name: job, agent: true, config: JSON.stringify(config) }));
@@ -165,6 +165,7 @@ describeWith('with nothing but the URL of a store', () => {
     const untilMs = pushedMs + 1000;
     const expected = await contentsOf(direct, untilMs);
     expect(expected.size).toBeGreaterThan(RELAYED_PAIRS * (scrapers.length + 1));
+    expect(JSON.stringify([...expected.values()]).includes('"histograms"')).toBe(kind.takesVersion2);
     await untilPasses('the same samples in both stores', async () => {
       expect(await contentsOf(through, untilMs)).toEqual(expected);
     });

@@ -80,11 +80,16 @@ const MISLISTED: Surface = {
   'key forward.targets[].queue_config.sample_age_limit': ['accepts false'],
 };
 
+/** Each only reported a fault that can no longer occur, and the changelog names it. */
+const REMOVED = new Set(['metric tandem_web_open_to_pages', 'metric tandem_alerts_replica_label_alerts_total']);
+
 /** Returns what a commit promised. The defaults that its reference lists are no promise. */
 export function promisedBy(commit: OldCommit, listed: Surface): Surface {
   const amended: Surface = commit === 'b42d96ef' ? MISLISTED : {};
   return Object.fromEntries(
-    Object.entries(listed).map(([name, properties]) => [name, (amended[name] ?? properties).filter(isPromised)]),
+    Object.entries(listed)
+      .filter(([name]) => !REMOVED.has(name))
+      .map(([name, properties]) => [name, (amended[name] ?? properties).filter(isPromised)]),
   );
 }
 

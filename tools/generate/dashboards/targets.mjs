@@ -31,7 +31,7 @@ export const targets = dashboard({
     [
       graph({
         title: 'Lag',
-        description: 'Age of the oldest undelivered record. Samples are lost once it reaches the retention time.',
+        description: 'Age of the oldest undelivered record. Samples are lost once the log has no room for them.',
         unit: 's',
         queries: { '{{target}}': `max by (target) (${select('tandem_forward_lag_seconds', TARGET)})` },
       }),
