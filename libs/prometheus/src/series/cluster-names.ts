@@ -33,7 +33,7 @@ export function isOnlyLabel(role: NameRole): boolean {
 }
 
 /**
- * Returns a test for whole names. `eu/monitoring/k8s` also matches if `eu` or `monitoring/k8s` does, because those are
+ * Returns a test for whole names. `eu//monitoring/k8s` also matches if `eu` or `monitoring/k8s` does, because those are
  * the values of its labels. A pattern that does not compile matches none.
  */
 export function matchesAny(patterns: readonly string[]): (name: string) => boolean {

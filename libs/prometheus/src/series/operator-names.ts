@@ -15,22 +15,22 @@ export interface NameParts {
   readonly resource: string;
 }
 
-const JOINED = /^(?<site>.*)\/(?<namespace>[^/]*)\/(?<name>[^/]+)$/su;
+/** Plain names may have single slashes, as `aws/eu/prod` has, or be URLs. Neither is taken apart. */
+const JOINED = /^(?<site>.*)(?<!:)\/\/(?<resource>[^/].*)$/su;
 
-/** Returns `eu/monitoring/k8s`, or the only one of the two values that the pair has. */
+/** Returns `eu//monitoring/k8s`, or the only one of the two values that the pair has. */
 export function operatorName(parts: NameParts): string {
   return parts.site === '' || parts.resource === '' ? parts.site + parts.resource : joined(parts);
 }
 
-/** A resource without a namespace gives `eu//prod`, so that {@link partsOfName} can take every name apart. */
 function joined({ site, resource }: NameParts): string {
-  return resource.includes('/') ? `${site}/${resource}` : `${site}//${resource}`;
+  return `${site}//${resource}`;
 }
 
 /** Returns nothing for a name that does not have both parts. */
 export function partsOfName(name: string): NameParts | undefined {
-  const { site, namespace, name: own = '' } = JOINED.exec(name)?.groups ?? {};
-  return site === undefined ? undefined : { site, resource: namespace === '' ? own : `${namespace}/${own}` };
+  const { site, resource = '' } = JOINED.exec(name)?.groups ?? {};
+  return site === undefined ? undefined : { site, resource };
 }
 
 export function partsOfSeries(labels: readonly Label[]): NameParts {
@@ -40,9 +40,9 @@ export function partsOfSeries(labels: readonly Label[]): NameParts {
 /**
  * Returns the cluster that rules take a series or an alert to be of, or an empty name.
  *
- * Without its replica label, a series of the Operator's pair `eu/monitoring/k8s` looks like one of a plain pair `eu`.
+ * Without its replica label, a series of the Operator's pair `eu//monitoring/k8s` looks like one of a plain pair `eu`.
  * Under the cluster label `cluster`, both are therefore of `eu`. A series that has only `prometheus` is then of
- * `/monitoring/k8s`, whose first slash tells {@link labelsOfCluster} where the name came from.
+ * `//monitoring/k8s`, whose first slashes tell {@link labelsOfCluster} where the name came from.
  */
 export function clusterOfSeries(labels: readonly Label[], clusterLabel: string): string {
   const own = valueIn(labels, clusterLabel);

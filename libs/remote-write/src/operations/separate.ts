@@ -13,12 +13,19 @@ export interface Separated {
 
 const NOTHING = new Uint8Array(0);
 
-/** Separates the series that have a label from all others. */
-export function separateByLabel(protocol: Protocol, data: Uint8Array, label: string): Separated | Failure {
-  const options = { clusterLabel: label, replicaLabel: null };
+/** Separates the series that have `label` and lack `unless` from all others. */
+export function separateByLabel(
+  protocol: Protocol,
+  data: Uint8Array,
+  label: string,
+  unless: string,
+): Separated | Failure {
+  const options = { clusterLabel: label, replicaLabel: unless };
   return walkOver(protocol, data, options, (walker): Separated => {
     const hasLabel: boolean[] = [];
-    while (walker.next()) hasLabel.push(walker.series.clusterFrom !== walker.series.clusterTo);
+    const { series } = walker;
+    while (walker.next())
+      hasLabel.push(series.clusterFrom !== series.clusterTo && series.replicaFrom === series.replicaTo);
     if (!hasLabel.includes(true)) return { ok: true, labeled: NOTHING, rest: data };
     if (!hasLabel.includes(false) && walker.metadata.length === 0) return { ok: true, labeled: data, rest: NOTHING };
     const again = walker.restart(data.length, options);

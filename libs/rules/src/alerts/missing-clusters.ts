@@ -93,7 +93,7 @@ class MissingNames {
   }
 
   /**
-   * Whether the labels have only a part of a missing pair's name. While `eu/monitoring/k8s` is missing, an alert with
+   * Whether the labels have only a part of a missing pair's name. While `eu//monitoring/k8s` is missing, an alert with
    * `cluster="eu"` and no `prometheus` may be of that pair, or of another in `eu`.
    */
   isPartial(labels: readonly Label[]): boolean {

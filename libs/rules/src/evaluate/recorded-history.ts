@@ -93,7 +93,7 @@ export class RecordedHistory {
 
   /**
    * Tells by their cluster label whose results a leaf reads. One without that label counts as live. While
-   * `eu/monitoring/k8s` is missing, a result of `eu` counts as both, because `eu` may have other pairs.
+   * `eu//monitoring/k8s` is missing, a result of `eu` counts as both, because `eu` may have other pairs.
    */
   originsOf(tenant: string, leaf: Leaf, timeMs: number, missing: MissingClusters): Origins {
     const stage = this.windows.stages.get(tenant);

@@ -233,7 +233,7 @@ export class SourceStage {
 
   /**
    * Returns the cluster that a sender's own series are of. That is the sender's name, unless ingest has recognised the
-   * Operator's labels: the series of `eu/monitoring/k8s` are then of `eu`.
+   * Operator's labels: the series of `eu//monitoring/k8s` are then of `eu`.
    */
   clusterOfSender(sender: string): string {
     if (this.#clusterLabel !== SITE_LABEL || sender === '' || this.#shares.has(sender)) return sender;

@@ -40,13 +40,13 @@ export interface RecognisedSplit {
   readonly rest: Uint8Array;
 }
 
-/** Splits the series that have `prometheus_replica` by the Operator's labels, and all others by those in `options`. */
+/** Splits the series whose only replica label is `prometheus_replica` by the Operator's labels, and all others by those in `options`. */
 export function splitWithRecognised(
   protocol: Protocol,
   data: Uint8Array,
   options: SplitOptions,
 ): RecognisedSplit | Failure {
-  const separated = separateByLabel(protocol, data, POD_LABEL);
+  const separated = separateByLabel(protocol, data, POD_LABEL, options.replicaLabel);
   if (!separated.ok) return separated;
   const { labeled, rest } = separated;
   const others = split(protocol, rest, options);

@@ -1,35 +1,32 @@
-// A sender may have `prometheus_replica` as well as the tenant's replica label. Dedup removes only one label, and the
-// other would give the store a new series at each failover.
-import { compareText, type Label, partsOfSeries, POD_LABEL } from '@tandem/prometheus/series';
-import { type Failure, type HaLabels, type NamedPair, type Relabeled, Relabeler } from '@tandem/remote-write';
+// A sender may have its pod's name both in `prometheus_replica` and in the tenant's replica label. Dedup removes only
+// one label, and the other would give the store a new series at each failover.
+import { type Label, partsOfSeries, POD_LABEL } from '@tandem/prometheus/series';
+import { type Failure, type HaLabels, type Relabeled, Relabeler } from '@tandem/remote-write';
 
 import type { IncomingRequest } from './request.ts';
 
-/** Each set of label names has a relabeler for each combination of names that a URL can have. */
-const RELABELERS = new WeakMap<HaLabels, Map<string, Relabeler>>();
+/** A relabeler remembers a bounded number of series, and there is one for each configured set of label names. */
+const RELABELERS = new WeakMap<HaLabels, Relabeler>();
 
-/** Leaves each series of a pair one replica label. Their labels must be valid. */
+/** Removes one of two replica labels that have the same value. The labels must be valid. */
 export function withOneReplicaLabel(
-  { protocol, labels, named }: IncomingRequest,
+  { protocol, labels }: IncomingRequest,
   data: Uint8Array,
 ): Relabeled | Failure | undefined {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
-  if (named.replica === undefined && !bytes.includes(labels.replicaLabel)) return undefined;
-  const byUrl = RELABELERS.get(labels) ?? new Map<string, Relabeler>();
-  const key = `${named.cluster !== undefined} ${named.replica !== undefined}`;
-  const relabeler = byUrl.get(key) ?? new Relabeler((series) => oneReplicaLabel(series, labels, named));
-  RELABELERS.set(labels, byUrl.set(key, relabeler));
+  if (!bytes.includes(labels.replicaLabel)) return undefined;
+  const relabeler = RELABELERS.get(labels) ?? new Relabeler((series) => oneReplicaLabel(series, labels));
+  RELABELERS.set(labels, relabeler);
   return relabeler.relabel(protocol, data);
 }
 
-function oneReplicaLabel(labels: readonly Label[], { replicaLabel }: HaLabels, named: NamedPair): readonly Label[] {
+/** If the values differ, `prometheus_replica` names another server, such as one that the sender federates. */
+function oneReplicaLabel(labels: readonly Label[], { replicaLabel }: HaLabels): readonly Label[] {
   const own = labels.find(({ name }) => name === replicaLabel);
-  const others = labels.filter(({ name }) => name !== POD_LABEL);
-  if (others.length === labels.length || (own === undefined && named.replica === undefined)) return labels;
+  const pod = labels.find(({ name }) => name === POD_LABEL);
+  if (own === undefined || own.value !== pod?.value) return labels;
   const { site, resource } = partsOfSeries(labels);
-  if (site !== '' || named.cluster !== undefined) return others;
-  if (resource === '' || own === undefined) return labels;
-  // Only the Operator's labels make this a pair. The replica keeps its name, because its guests come under that.
-  const renamed = [...others.filter((label) => label !== own), { name: POD_LABEL, value: own.value }];
-  return renamed.sort((a, b) => compareText(a.name, b.name));
+  // Without `cluster`, only the Operator's labels make this a pair.
+  const removed = site === '' && resource !== '' ? own : pod;
+  return labels.filter((label) => label !== removed);
 }

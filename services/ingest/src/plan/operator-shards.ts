@@ -50,9 +50,10 @@ export function separateShards(protocol: Protocol, data: Uint8Array, names: Tena
 function shardRelabeler(names: TenantLabels): Relabeler {
   return new Relabeler((labels) => {
     const valueOf = (wanted: string): string | undefined => labels.find(({ name }) => name === wanted)?.value;
-    const isRecognised = recognisesOperator(names) && valueOf(POD_LABEL) !== undefined;
-    const clusterLabel = isRecognised ? RESOURCE_LABEL : names.clusterLabel;
-    const replicaLabel = isRecognised ? POD_LABEL : names.replicaLabel;
+    const isOfOperator =
+      recognisesOperator(names) && valueOf(POD_LABEL) !== undefined && valueOf(names.replicaLabel) === undefined;
+    const clusterLabel = isOfOperator ? RESOURCE_LABEL : names.clusterLabel;
+    const replicaLabel = isOfOperator ? POD_LABEL : names.replicaLabel;
     const value = clusterOfShard({ cluster: valueOf(clusterLabel), replica: valueOf(replicaLabel) });
     if (value === undefined) return labels;
     return labels.map((label) => (label.name === clusterLabel ? { name: clusterLabel, value } : label));

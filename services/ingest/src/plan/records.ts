@@ -172,7 +172,7 @@ function planSplit(
   const shardingOf = (cluster: string): Sharding => spreadOf(spread, tenant, cluster);
   const layout = { partitions: unpairedPartitions, isByCluster };
   const options = { ...labels, ...layout, named, shardingOf };
-  const mayBeRecognised = summary.hasWatchedLabel === true && recognisesOperator(labels);
+  const mayBeRecognised = summary.hasWatchedLabel === true && named.replica === undefined && recognisesOperator(labels);
   const result = mayBeRecognised
     ? splitWithRecognised(protocol, data, options)
     : { ...split(protocol, data, options), rest: data };

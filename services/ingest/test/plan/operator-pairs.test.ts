@@ -52,7 +52,7 @@ describe.each(['v1', 'v2'] as const)('the labels of the Prometheus Operator in %
   ])('%s', (_title, labels) => {
     it.each([
       [undefined, 'monitoring/k8s', 'monitoring/k8s'],
-      ['eu', 'monitoring/k8s', 'eu/monitoring/k8s'],
+      ['eu', 'monitoring/k8s', 'eu//monitoring/k8s'],
       ['eu', 'prod', 'eu//prod'],
     ])('name the pair with cluster=%s and prometheus=%s %s, and leave its request alone', (site, prometheus, name) => {
       const specs = [from(site, { prometheus }), from(site, { prometheus }, 'other')];
@@ -65,11 +65,11 @@ describe.each(['v1', 'v2'] as const)('the labels of the Prometheus Operator in %
       const specs = [from('eu'), from('us'), from(undefined), from('eu', { prometheus: 'apps/k8s' }), shard];
       const plan = planOf(specs, { labels });
       expect(headersIn(plan).map(({ pair }) => pair?.cluster)).toEqual([
-        'eu/monitoring/k8s',
-        'us/monitoring/k8s',
+        'eu//monitoring/k8s',
+        'us//monitoring/k8s',
         'monitoring/k8s',
-        'eu/apps/k8s',
-        'eu/monitoring/k8s-shard-1',
+        'eu//apps/k8s',
+        'eu//monitoring/k8s-shard-1',
       ]);
       expect(seriesOf(plan).at(-1)).toMatchObject({ cluster: 'eu', prometheus: 'monitoring/k8s-shard-1' });
     });
@@ -90,7 +90,7 @@ describe.each(['v1', 'v2'] as const)('the labels of the Prometheus Operator in %
     expect(sendersOf(specs)).toEqual([
       ['eu', 'a', '__replica__'],
       'unpaired',
-      ['eu/monitoring/k8s', POD, 'prometheus_replica'],
+      ['eu//monitoring/k8s', POD, 'prometheus_replica'],
     ]);
     const agents = headersIn(planOf(specs, { agents: new Agents() })).flatMap(({ agent }) => agent ?? []);
     expect(new Set(agents)).toEqual(new Set(['shop']));
@@ -99,7 +99,7 @@ describe.each(['v1', 'v2'] as const)('the labels of the Prometheus Operator in %
   it('name a single agent as they name its pair, if they are the tenant’s labels', () => {
     const specs = ['eu', 'us'].map((cluster) => ({ name: 'up', cluster, labels: { prometheus: 'monitoring/k8s' } }));
     const headers = headersIn(planOf(specs, { labels: PRESET, agents: new Agents() }));
-    expect(new Set(headers.map(({ agent }) => agent))).toEqual(new Set(['eu/monitoring/k8s', 'us/monitoring/k8s']));
+    expect(new Set(headers.map(({ agent }) => agent))).toEqual(new Set(['eu//monitoring/k8s', 'us//monitoring/k8s']));
   });
 
   it.each([
@@ -114,16 +114,30 @@ describe.each(['v1', 'v2'] as const)('the labels of the Prometheus Operator in %
   });
 
   it('lose prometheus_replica in a plain pair, wherever in the request it is', () => {
-    const plain = Array.from({ length: 3 }, (_, index) => ({ name: `m${index}`, cluster: 'eu', replica: 'a' }));
-    const specs = [...plain, { ...from('eu'), replica: 'a' }];
-    expect(sendersOf(specs)).toEqual([['eu', 'a', '__replica__']]);
+    const plain = Array.from({ length: 3 }, (_, index) => ({ name: `m${index}`, cluster: 'eu', replica: POD }));
+    const specs = [...plain, { ...from('eu'), replica: POD }];
+    expect(sendersOf(specs)).toEqual([['eu', POD, '__replica__']]);
     expect(seriesOf(planOf(specs)).at(-1)).toMatchObject({ cluster: 'eu', prometheus: 'monitoring/k8s' });
     expect(seriesOf(planOf(specs)).at(-1)).not.toHaveProperty('prometheus_replica');
   });
 
+  it.each([
+    ['its labels', {}],
+    ['its URL', { cluster: 'global', replica: 'a' }],
+  ])('stay on the series that a pair federates, which is named by %s', (_by, named) => {
+    const pods = [POD, 'prometheus-k8s-1', 'prometheus-k8s-shard-1-0'];
+    const ofPair = 'replica' in named ? {} : { replica: 'a' };
+    const federated = pods.map((pod) => Object.assign(from('global', { prometheus_replica: pod }), ofPair));
+    expect(sendersOf(federated, { named })).toEqual([['global', 'a', '__replica__']]);
+    const relayed = planOf([...federated, { cluster: 'other', replica: 'a' }], { named });
+    expect(headersIn(relayed)[0]?.pair).toMatchObject({ cluster: 'global', replica: 'a' });
+    const kept = pods.map((pod) => ({ prometheus: 'monitoring/k8s', prometheus_replica: pod }));
+    expect(seriesOf(relayed).slice(0, pods.length)).toMatchObject(kept);
+  });
+
   it('name a pair that has __replica__ but no cluster label', () => {
-    const specs = [{ ...from(undefined), replica: 'a' }];
-    expect(sendersOf(specs)).toEqual([['monitoring/k8s', 'a', 'prometheus_replica']]);
+    const specs = [{ ...from(undefined), replica: POD }];
+    expect(sendersOf(specs)).toEqual([['monitoring/k8s', POD, 'prometheus_replica']]);
     expect(seriesOf(planOf(specs))[0]).not.toHaveProperty('__replica__');
   });
 
@@ -152,7 +166,7 @@ describe.each([
     const resource = { ...ofResource, 'service.name': 's', 'host.name': 'h' };
     await door.post(requestOf([{ name: 'm', gauge: { dataPoints } }], resource));
     expect(door.records.map(({ headers }) => headers)).toMatchObject([
-      { cluster: 'eu/monitoring/k8s', replica: POD, samples: '2' },
+      { cluster: 'eu//monitoring/k8s', replica: POD, samples: '2' },
     ]);
   });
 });

@@ -60,21 +60,21 @@ describe('the cluster of a series with per-tenant labels', () => {
 });
 
 describe('the cluster of a series from a pair of the Prometheus Operator', () => {
-  const names = ['eu/monitoring/k8s', 'us/monitoring/k8s', 'us/apps/k8s', 'monitoring/k8s', 'plain'];
+  const names = ['eu//monitoring/k8s', 'us//monitoring/k8s', 'us//apps/k8s', 'monitoring/k8s', 'plain'];
   const known = names.map((cluster) => ({ tenant: 'a', cluster }));
 
   it.each([
-    ['up{cluster="us",prometheus="monitoring/k8s"}', 'a/us/monitoring/k8s'],
+    ['up{cluster="us",prometheus="monitoring/k8s"}', 'a/us//monitoring/k8s'],
     ['up{prometheus="monitoring/k8s"}', 'a/monitoring/k8s'],
-    ['up{cluster="eu"}', 'a/eu/monitoring/k8s'],
-    ['up{prometheus="apps/k8s"}', 'a/us/apps/k8s'],
+    ['up{cluster="eu"}', 'a/eu//monitoring/k8s'],
+    ['up{prometheus="apps/k8s"}', 'a/us//apps/k8s'],
     ['up{cluster="plain",prometheus="monitoring/k8s"}', 'a/plain'],
   ])('%s: %s', (series, expected) => {
     expect(clusterOf(series, {}, known)).toBe(expected);
   });
 
   it.each([
-    ['up{cluster="us"}', 'fits the clusters "us/monitoring/k8s" and "us/apps/k8s"'],
+    ['up{cluster="us"}', 'fits the clusters "us//monitoring/k8s" and "us//apps/k8s"'],
     ['up{cluster="eu",prometheus_replica="k8s-0"}', 'must not name a replica (label "prometheus_replica")'],
   ])('%s is rejected: %s', (series, message) => {
     expect(() => clusterOf(series, {}, known)).toThrow(message);
