@@ -43,7 +43,7 @@ export function demoConfig(directory: string, { sinkUrl, webhookUrl, failoverTim
   const text = JSON.stringify({
     log: { level: 'error' },
     storage: { path: join(directory, 'data') },
-    web: { listen_address: `${LOOPBACK}:0`, allowed_hosts: ['localhost'], allowed_origins: [] },
+    web: { listen_address: `${LOOPBACK}:0` },
     // Rules would wait for further partitions to be found idle.
     stream: { partitions: 1 },
     dedup: { update_timeout: '1s', update_timeout_jitter: '0s', failover_timeout: `${failoverTimeoutMs}ms` },
