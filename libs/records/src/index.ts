@@ -96,6 +96,7 @@ export {
   decodeSamplesHeaders,
   encodeDedupedHeaders,
   encodeSamplesHeaders,
+  FUTURE_MS,
   type BodyProtocol,
   type DedupedHeaders,
   type HaPair,

@@ -41,7 +41,8 @@ export function tableKeyOf(key: Uint8Array | null): string {
 }
 
 /**
- * Converts a record's headers and size into an election input. Returns `undefined` for a non-HA record.
+ * Converts a record's headers and size into an election input. Returns `undefined` for a non-HA record, and for
+ * future samples.
  *
  * @param timestampMs the partition's clock at the record, Unix ms
  * @param valueBytes the size of its value, if it has been read without that
@@ -53,7 +54,7 @@ export function judgedRecord(
   valueBytes = value?.length ?? 0,
 ): JudgedRecord | undefined {
   const { tenant, pair, span, samples, upSamples = 0, downSamples = 0 } = headers;
-  if (pair === undefined || !isElectable(pair.replica)) return undefined;
+  if (pair === undefined || headers.isFuture === true || !isElectable(pair.replica)) return undefined;
   const clusterId = clusterIdOf(tenant, pair.cluster);
   const sizeBytes = headers.snappyBytes ?? valueBytes;
   const sent = { replica: pair.replica, isResumed: headers.resumed === true };

@@ -9,6 +9,7 @@ export const REPORTED = [
   'tandem_ingest_relabel_unpaired_requests_total',
   'tandem_ingest_other_writer',
   'tandem_ingest_doubtful_names',
+  'tandem_ingest_senders_ahead',
   'tandem_ingest_record_bytes_total',
   'tandem_stream_writes_compact',
   'tandem_stream_compact_held_back',

@@ -90,8 +90,10 @@ export const ingestSection = section({
       .describe('Value of Retry-After, in seconds, when the log cannot accept a request.'),
   ),
   max_future: duration({ min: '1s' })
-    .prefault('10m')
-    .describe('Maximum time a sample may be in the future. Later samples are dropped, and the request gets 400.'),
+    .optional()
+    .describe(
+      'Maximum time a sample may be in the future. Later samples are dropped, and the request gets 400. If it is unset, the stores judge samples that are over 10m ahead, and rules do not see them.',
+    ),
   ...tenantKeys,
   default_tenant: z.string().min(1).default('anonymous').describe('Tenant of requests without that header.'),
   first_series_decides: z

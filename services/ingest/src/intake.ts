@@ -26,6 +26,7 @@ import { type NamedSender, sendersOf } from './senders/named-senders.ts';
 import { type Destinations, OtherWriters } from './senders/other-writers.ts';
 import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
 import { originOf, SenderSamples } from './senders/sender-samples.ts';
+import { SendersAhead } from './senders/senders-ahead.ts';
 import type { SeriesLimit } from './series-limit/series-limit.ts';
 import type { IngestSettings, TenantSettings } from './settings.ts';
 import { tenantOfStore } from './write-paths.ts';
@@ -96,6 +97,7 @@ export class Intake {
   readonly #rate = new RateLimiter();
   readonly #tenants = new ActiveTenants();
   readonly #newest = new NewestSamples();
+  readonly #ahead = new SendersAhead(this.#newest);
   readonly #arrivals = new ArrivalClock();
   /** The clock for durations. */
   readonly #steadyNow: () => number;
@@ -133,6 +135,7 @@ export class Intake {
     const { metrics, now } = this.#options;
     this.#newest.collectTenants(metrics.tenants, this.#steadyNow());
     this.#senders.collect(metrics.sampledSenders, now());
+    this.#ahead.collect(metrics.sendersAhead, this.#steadyNow());
     this.#doubtful.collect(metrics.doubtfulNames, this.#steadyNow());
     this.#others.collect(metrics, now());
   }
@@ -227,10 +230,12 @@ export class Intake {
     }
     this.#doubtful.observe(tenant, planned.names, steadyMs);
     this.#newest.observe(tenant, plan, steadyMs);
+    if (plan.futureSenders !== undefined) this.#ahead.observe(tenant, plan.futureSenders, steadyMs);
     this.#others.observe(tenant, plan.summary, receivedAtMs);
     if (seen.hasRoutes) this.#others.read(incoming);
     if (decoded.protocol === 'v1' && plan.summary.metadata > 0) this.#counters.learn(tenant, decoded.body);
-    if (planned.partial === undefined && removed === undefined) this.#senders.observe(origin, incoming, plan.summary);
+    const isWhole = planned.partial === undefined && planned.futureSenders === undefined;
+    if (isWhole && removed === undefined) this.#senders.observe(origin, incoming, plan.summary);
     return plan;
   }
 

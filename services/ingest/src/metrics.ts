@@ -74,6 +74,11 @@ export const INGEST_METRICS = {
     help: '1 for each name that may be taken for the wrong thing: a cluster that shares requests with another (mixed), or a sender that dedup.names.clusters lacks (unlisted).',
     labels: ['user', 'cluster', 'doubt'],
   }),
+  sendersAhead: internalGauge({
+    name: 'tandem_ingest_senders_ahead',
+    help: '1 for each tenant/cluster/replica whose `up`, or whose every sample, has lately been over ten minutes ahead.',
+    labels: ['sender'],
+  }),
   unannouncedAgents: counter({
     name: 'tandem_ingest_unannounced_agents_total',
     help: 'Single agents beyond the first 64 of a request. Their silence pages, but rules do not wait for those of their series that are in other partitions.',

@@ -1,4 +1,4 @@
-import { decodeSamplesHeaders, readHeader } from '@tandem/records';
+import { decodeSamplesHeaders, HEADER } from '@tandem/records';
 import type { Instruments } from '@tandem/runtime/telemetry';
 
 import type { INGEST_METRICS } from './metrics.ts';
@@ -23,7 +23,7 @@ export class NewestSamples {
   /** Records an appended request. Guests do not count, or this gauge would keep itself up to date. */
   observe(tenant: string, { summary, records }: Plan, nowMs: number): void {
     const { identity, maxTimestampMs } = summary;
-    const own = records.filter(({ headers }) => readHeader(headers, 'guest') === undefined);
+    const own = records.filter(({ headers = {} }) => !(HEADER.guest in headers || HEADER.isFuture in headers));
     if (identity.kind === 'uniform' && own.length > 0) {
       this.#update({
         tenant,
@@ -39,6 +39,11 @@ export class NewestSamples {
       const { pair, span } = decoded.headers;
       this.#update({ tenant, cluster: pair?.cluster ?? '', timestampMs: span.maxTimestampMs, seenAtMs: nowMs });
     }
+  }
+
+  /** Returns when a cluster last sent samples that were on time, or `-Infinity`. */
+  seenAtMs(tenant: string, cluster: string): number {
+    return this.#byCluster.get(`${tenant}/${cluster}`)?.seenAtMs ?? -Infinity;
   }
 
   collect(gauge: Instruments<typeof INGEST_METRICS>['newestSample'], nowMs: number): void {

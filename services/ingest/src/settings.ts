@@ -30,8 +30,8 @@ export interface IngestSettings {
   readonly maxDecodedBytes: number;
   /** Largest value of a record of `samples`, bytes; a larger body is split by series. */
   readonly maxRecordBytes: number;
-  /** Samples further ahead of the local clock are rejected, as in Prometheus. */
-  readonly maxFutureMs: number;
+  /** Samples further ahead of the local clock are refused. Without it, the stores judge them. */
+  readonly maxFutureMs: number | undefined;
   readonly limits: LimitSettings;
   readonly otlp: OtlpConfig;
   /** Value of `Retry-After` when the log cannot accept a request. */

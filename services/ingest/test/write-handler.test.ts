@@ -52,7 +52,7 @@ interface Setup extends Pick<Ingest, 'reload'> {
   readonly write: (bytes: Uint8Array, headers?: HttpRequest['headers'], query?: string) => Promise<HttpResponse>;
 }
 
-function setup(): Setup {
+function setup(settings = SETTINGS): Setup {
   const log = new RecordingLog();
   const metrics = createMetrics({ version: 'test', processMetrics: false });
   const clock = new VirtualClock(T0);
@@ -61,7 +61,7 @@ function setup(): Setup {
   const ingest = createIngest({
     reader: new MemoryLog(new MemoryLogStorage()),
     log,
-    settings: SETTINGS,
+    settings,
     metrics,
     logger: NO_LOGGER,
     clock,
@@ -77,6 +77,39 @@ function setup(): Setup {
     write: async (bytes, headers, query) => handler(request(bytes, headers, query)),
   };
 }
+
+describe('without max_future', () => {
+  const settings = { ...SETTINGS, maxFutureMs: undefined };
+  const sender = { cluster: 'c1', replica: 'a' };
+  const ahead = { ...sender, timestampMs: T0 + 3_600_000 };
+  const reported = async (metrics: Metrics): Promise<boolean> =>
+    [...(await metrics.read(['tandem_ingest_senders_ahead'])).values()].flat().length > 0;
+
+  it('future samples are acknowledged and counted as written', async () => {
+    const { write } = setup(settings);
+    const response = await write(body([sender, { ...ahead, name: 'forecast' }], 'v2'), { 'content-type': V2 });
+    expect(response).toMatchObject({ status: 204, headers: { 'x-prometheus-remote-write-samples-written': '2' } });
+  });
+
+  it.each([
+    ['a forecast beside other samples', [sender, { ...ahead, name: 'forecast' }], false],
+    ['a cluster with nothing but future samples', [ahead], true],
+    [
+      'an up for the future',
+      [
+        { ...sender, replica: 'b' },
+        { ...ahead, name: 'up' },
+      ],
+      true,
+    ],
+  ])('%s is reported only if rules may lack a sender', async (_, specs, isReported) => {
+    const { write, metrics, pass } = setup(settings);
+    await write(body(specs));
+    expect(await reported(metrics)).toBe(isReported);
+    pass(301_000);
+    expect(await reported(metrics)).toBe(false);
+  });
+});
 
 it('the metadata of 1.0 makes the later records of its tenant list their counters', async () => {
   const { write, log } = setup();

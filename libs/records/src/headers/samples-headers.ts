@@ -27,11 +27,14 @@ export interface SampleSpan {
   readonly maxTimestampMs: number;
 }
 
+/** A sample that is further ahead of its arrival is a future sample. Prometheus and Mimir refuse one from here on. */
+export const FUTURE_MS = 600_000;
+
 /** Timestamps are bounded in both directions, so that the difference of any two is a safe integer. */
 const MAX_TIMESTAMP_MS = 2 ** 52 - 1;
 
 /** The headers of a body describe it, so readers need not decompress it. `table.ts` says what each means. */
-interface BodyHeaders extends HeaderValues<'shard' | KeyIn<'agent'>> {
+interface BodyHeaders extends HeaderValues<'shard' | 'isFuture' | KeyIn<'agent'>> {
   readonly tenant: string;
   /** Absent if the record is not deduplicated, because its series lack an HA label or it holds only metadata. */
   readonly pair?: HaPair;
@@ -39,7 +42,7 @@ interface BodyHeaders extends HeaderValues<'shard' | KeyIn<'agent'>> {
   /** Absent if the value is a snappy block. */
   readonly encoding?: 'compact';
   readonly samples: number;
-  /** Absent exactly when `samples` is 0, as for metadata or exemplars alone. */
+  /** Absent when `samples` is 0, as for metadata or exemplars alone. Future samples have none, so that no clock follows them. */
   readonly span?: SampleSpan;
   readonly receivedAtMs: number;
 }
@@ -109,7 +112,8 @@ function encodeBody(headers: BodyHeaders): Record<string, string> {
     if (headers.pair.isGuest === true) encoded[HEADER.guest] = 'true';
   }
   if (headers.shard !== undefined) encoded[HEADER.shard] = String(headers.shard);
-  if (headers.span !== undefined) {
+  if (headers.isFuture === true) encoded[HEADER.isFuture] = 'true';
+  else if (headers.span !== undefined) {
     encoded[HEADER.minTimestampMs] = String(headers.span.minTimestampMs);
     encoded[HEADER.maxTimestampMs] = String(headers.span.maxTimestampMs);
   }
@@ -121,7 +125,8 @@ function readBody(reader: HeaderReader, into: Writable<BodyHeaders>, optional: r
   const pair = readPair(reader);
   const shard = reader.optional('shard');
   into.samples = reader.required('samples', 0);
-  const span = into.samples > 0 ? readSpan(reader) : undefined;
+  if (reader.optional('isFuture') === true) into.isFuture = true;
+  const span = into.samples > 0 && into.isFuture !== true ? readSpan(reader) : undefined;
   into.tenant = reader.required('tenant', '');
   readProtocol(reader, into);
   into.receivedAtMs = reader.required('receivedAtMs', 0);

@@ -84,6 +84,9 @@ export const HEADER_GROUPS = {
     maxTimestampMs: header('max-ts', TIME, '3a42f4e', ['all']).means(
       'The newest sample. On a snapshot of alerts, the time of the evaluation.',
     ),
+    isFuture: header('future', FLAG, 'next', ['all']).means(
+      'Its samples were over ten minutes ahead on arrival. They are only for the stores, and it has no `min-ts` and `max-ts`.',
+    ),
     receivedAtMs: header('received-at', TIME, '3a42f4e', ['all']).means('When the request arrived, by ingest’s clock.'),
   }),
   agent: group('A record about a single agent in `samples`, `deduped` or `clusters`', ['ingest', 'dedup'], {
@@ -194,7 +197,7 @@ export const HEADER_GROUPS = {
       'Its key is behind, but has reached the present. It is live again unless another record follows within 6 s.',
     ),
     outOfOrder: header('out-of-order', FLAG, '3a42f4e', ['dedup', 'audit']).means(
-      'Each sample is older than the last one of its series, and was not emitted before.',
+      'Each sample is older than the last one of its series, and was not emitted before. A record with `future` has it too.',
     ),
   }),
   carried: group('A record that a partition of `deduped` inherits', ['commands'], {

@@ -153,8 +153,7 @@ export class DedupedHistory {
     await this.#scan(from, end, visit);
     for (const { key, headers = {}, value } of unwritten) {
       const decoded = decodeDedupedHeaders(headers);
-      if (decoded.ok && !isTakenBack(decoded.headers, this.#logTime()))
-        visit({ headers, value }, decoded.headers, tableKeyOf(key));
+      if (decoded.ok && this.#counts(decoded.headers)) visit({ headers, value }, decoded.headers, tableKeyOf(key));
     }
     return floorMs;
   }
@@ -199,8 +198,7 @@ export class DedupedHistory {
       const note = visitNote && readDedupedNote(record.headers);
       if (note !== undefined) visitNote?.(record, note);
       const headers = this.#headersOf(record);
-      if (headers !== undefined && !isTakenBack(headers, this.#logTime()))
-        visit(record, headers, tableKeyOf(record.key));
+      if (headers !== undefined && this.#counts(headers)) visit(record, headers, tableKeyOf(record.key));
     };
     if (from >= until) return undefined;
     let last: RecordHeaders | undefined;
@@ -210,6 +208,11 @@ export class DedupedHistory {
     }
     signal.throwIfAborted();
     return last;
+  }
+
+  /** Future samples and those that were taken back are no part of a series' history. */
+  #counts(headers: DedupedHeaders): boolean {
+    return headers.isFuture !== true && !isTakenBack(headers, this.#logTime());
   }
 
   /** Returns `undefined` for a watermark, and for an unreadable record. */

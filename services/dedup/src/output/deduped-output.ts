@@ -114,6 +114,23 @@ export function writeDeduped(
   if (minTimestampMs <= state.watermark.currentMs) transaction.afterCommit(() => metrics.late.inc());
 }
 
+/** Writes future samples, which forward sends as it does late ones. The record names no cluster and moves no clock. */
+export function writeFuture(
+  options: OutputOptions,
+  transaction: Transaction,
+  { record, headers }: ReplicaRecord,
+  part: Part,
+): void {
+  const output = buildHeaders(options, record, { headers, epoch: undefined, part, outOfOrder: true });
+  transaction.write({
+    topic: options.topics.deduped,
+    partition: options.partition,
+    key: record.key,
+    value: part.value,
+    headers: encodeDedupedHeaders({ ...output, isFuture: true }),
+  });
+}
+
 /** Names the agent, if it has a clock. Only the samples that pass on arrival say how far their request has come. */
 function addAgent(
   state: FilterState,

@@ -31,6 +31,7 @@ import { ShardFollowers, shardIdOf } from '../spread/shard-followers.ts';
 import type { StoredShard } from '../spread/shard-records.ts';
 import type { ClaimContext, ClaimState } from './claim-state.ts';
 import { ElectionKeeper } from './election-keeper.ts';
+import { FutureSamples } from './future-samples.ts';
 import { isClockRecord } from './idle.ts';
 
 /** The state of a `samples` partition, derived from the log up to the committed position. */
@@ -59,6 +60,7 @@ export class PartitionProcessor {
   readonly #ledger: PartitionLedger;
   readonly #unpaired: UnpairedWatch;
   readonly #agents: AgentKeeper;
+  readonly #future: FutureSamples;
   /** The stored state of a stream includes the records up to this offset. */
   #processedOffset = 0;
 
@@ -79,6 +81,7 @@ export class PartitionProcessor {
       this.keeper.store(streamId, this.#processedOffset, transaction);
     };
     this.merges = new PartitionMerges({ ...options, filter, store }, streams);
+    this.#future = new FutureSamples(options, this.merges);
     const commitEarly = (): Promise<Transaction> => loop.commitEarly();
     this.shards = new ShardFollowers({ ...options, filter, merges: this.merges, commitEarly }, shards);
     let windowMs = activeSettings.current.seamWindowMs;
@@ -216,6 +219,10 @@ export class PartitionProcessor {
     const tallyKey = tallyKeyOf(record, headers);
     transaction.tally.received(tallyKey, headers.samples + overLimit);
     transaction.tally.dropped(tallyKey, 'series-limit', overLimit);
+    if (headers.isFuture === true) {
+      this.#future.process({ record, headers }, transaction);
+      return undefined;
+    }
     if (judged === undefined) return this.order.accept({ record, headers }, transaction);
     if (shardIdOf(headers) !== undefined) return this.shards.process({ record, headers }, transaction);
     const reserving = this.keeper.reserve(judged);

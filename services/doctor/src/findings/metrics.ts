@@ -231,6 +231,14 @@ const ROWS: readonly Row[] = [
     link: '#/pairs',
   },
   {
+    metrics: ['tandem_ingest_senders_ahead'],
+    when: ({ value }) => value > 0,
+    health: 'failing',
+    problem: (list) => `The samples of ${list('sender')} are over ten minutes ahead, so rules do not see them.`,
+    remedy:
+      'Correct the sender’s clock, or Tandem’s if that is behind. The stores get these samples, and may refuse them. This ends five minutes after the last one.',
+  },
+  {
     metrics: ['tandem_ingest_series_limit_used_ratio'],
     when: ({ value }) => value >= NEAR_SERIES_LIMIT,
     health: 'warning',

@@ -10,7 +10,7 @@ import type { ResendContext } from '../replay/resender.ts';
 
 /** The keys of `tandem.yaml` that the commands and views read. */
 export interface ForwardConfig extends StreamConfig {
-  readonly ingest: { readonly max_decoded_size: number; readonly max_future: number };
+  readonly ingest: { readonly max_decoded_size: number; readonly max_future?: number | undefined };
   readonly dedup: {
     readonly replica_label: string;
     readonly overrides: readonly { readonly tenant: string; readonly replica_label?: string | undefined }[];

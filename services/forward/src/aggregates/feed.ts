@@ -17,7 +17,7 @@ const NONE: LeftOut = { outOfOrder: 0, overBudget: 0 };
  */
 export function feed(aggregation: Aggregation, record: LogRecord, maxDecodedBytes: number): LeftOut {
   const decoded = isBody(record.headers) ? decodeDedupedHeaders(record.headers) : undefined;
-  if (decoded?.ok !== true || record.value === null) return NONE;
+  if (decoded?.ok !== true || record.value === null || decoded.headers.isFuture === true) return NONE;
   const reader = aggregation.readerOf(arrivalOf(decoded.headers, record.timestampMs));
   if (reader === undefined) return NONE;
   const protocol = decoded.headers.protocol === '1.0' ? 'v1' : 'v2';

@@ -114,8 +114,12 @@ export class RawFilter {
     this.#now = now;
   }
 
-  /** Returns `undefined` if no entry applies to a record. */
-  reducerOf(headers: Pick<DedupedHeaders, 'span' | 'tenant' | 'pair'>, appendedMs: number): Reduce | undefined {
+  /** Returns `undefined` if no entry applies to a record. No aggregate stands for future samples, so they go raw. */
+  reducerOf(
+    headers: Pick<DedupedHeaders, 'span' | 'tenant' | 'pair' | 'isFuture'>,
+    appendedMs: number,
+  ): Reduce | undefined {
+    if (headers.isFuture === true) return undefined;
     const arrival = arrivalOf(headers, appendedMs);
     const version = this.#schedule.versionOf(arrival);
     if (version === undefined || version.settings.entries.length === 0) return undefined;

@@ -3,6 +3,7 @@ import { type HttpRequest, type HttpResponse, otlpRefusal } from '@tandem/runtim
 
 import type { Decoded, Decoder, Intake } from '../intake.ts';
 import { limitsOf } from '../limits.ts';
+import { latestMsOf } from '../plan/future-samples.ts';
 import { widened } from '../plan/relabel.ts';
 import { parseNamedPair } from '../plan/request.ts';
 import { type Refusal, refuse } from '../refusal.ts';
@@ -76,7 +77,8 @@ class OtlpDecoder implements Decoder {
         config: settings.otlp,
         labels: settings.labelsOf(tenant),
         named: this.#named,
-        latestMs: nowMs + settings.maxFutureMs,
+        latestMs: nowMs + (settings.maxFutureMs ?? Infinity),
+        onTimeUntilMs: latestMsOf(nowMs, settings),
         maxLabels,
         maxTextLength: Math.max(MAX_TEXT_BYTES, maxNameBytes, maxValueBytes),
         maxPoints,

@@ -36,6 +36,7 @@ export class TargetInfo {
   /** The labels of a point that has `prometheus_replica`. */
   readonly #withPod: PairLabels;
   readonly #named: NamedPair;
+  readonly #onTimeUntilMs: number;
   /** By their labels, because a batch may have a resource several times. */
   readonly #series = new Map<string, { readonly labels: readonly Label[]; readonly timesMs: Set<number> }>();
   /** Those of the current resource, by cluster and replica. */
@@ -44,8 +45,12 @@ export class TargetInfo {
   #samples = 0;
   #bytes = 0;
 
-  /** @param named the names in the URL */
-  constructor(out: SeriesWriter, ha: TenantLabels, named: NamedPair) {
+  /**
+   * @param named the names in the URL
+   * @param onTimeUntilMs later points are future samples, Unix ms
+   */
+  constructor(out: SeriesWriter, ha: TenantLabels, named: NamedPair, onTimeUntilMs: number) {
+    this.#onTimeUntilMs = onTimeUntilMs;
     this.#named = named;
     this.#out = out;
     this.#usual = pairLabelsOf(ha, false);
@@ -110,7 +115,9 @@ export class TargetInfo {
     this.#series.set(key, series);
     const { timesMs } = series;
     const before = timesMs.size;
-    for (const timeMs of stepsOf(pointsMs)) timesMs.add(timeMs);
+    // The steps towards a future point would make the next samples of `target_info` late.
+    const byTime = Map.groupBy(pointsMs, (timeMs) => timeMs > this.#onTimeUntilMs);
+    for (const timeMs of byTime.values().flatMap(stepsOf)) timesMs.add(timeMs);
     this.#out.expect((this.#samples += timesMs.size - before), (this.#bytes += text.length));
   }
 }

@@ -36,6 +36,8 @@ export interface TranslateOptions {
   readonly named: NamedPair;
   /** Later points are rejected. Unix ms. */
   readonly latestMs: number;
+  /** Later points are future samples, Unix ms. */
+  readonly onTimeUntilMs: number;
   /** These bound the result, and so the work. */
   readonly maxPoints: number;
   readonly maxLabels: number;
@@ -103,7 +105,7 @@ class Translation {
     this.#out = new SeriesWriter(options.maxSamples, options.maxBytes);
     this.#texts = new Texts(options.maxTextLength, Math.max(MIN_REWRITTEN, options.maxBytes / 4));
     this.#labeler = new Labeler(options.config, options.labels, options.named.cluster, this.#texts);
-    this.#targets = new TargetInfo(this.#out, options.labels, options.named);
+    this.#targets = new TargetInfo(this.#out, options.labels, options.named, options.onTimeUntilMs);
   }
 
   add({ resource, scopeMetrics }: ResourceMetrics): void {

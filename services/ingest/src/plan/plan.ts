@@ -12,9 +12,10 @@ import {
 import { limitsOf, tooManyEntries } from '../limits.ts';
 import { type Refusal, refuse, toRefusal } from '../refusal.ts';
 import { withFold } from './fold-replicas.ts';
+import { latestMsOf, withFutureSamples } from './future-samples.ts';
 import { withOneReplicaLabel } from './operator-replicas.ts';
 import { clusterOfShard, separateShards } from './operator-shards.ts';
-import { type PartialRefusal, type Plan, planRecords, type PlanSettings } from './records.ts';
+import { type FutureSender, type PartialRefusal, type Plan, planRecords, type PlanSettings } from './records.ts';
 import { relabelRequest } from './relabel.ts';
 import { type IncomingRequest, type RequestSummary, scanRequest } from './request.ts';
 
@@ -109,9 +110,9 @@ function planWithShards(
   summary: RequestSummary,
   settings: PlanSettings,
 ): Plan | Refusal {
-  const plan = dropFutureSamples(request, data, summary, settings);
+  const plan = planByTime(request, data, summary, settings);
   if (!plan.ok) return plan;
-  const senders = [summary.identity, ...plan.parts.map(({ headers }) => headers.pair ?? {})];
+  const senders = [summary.identity, ...plan.parts.map(({ headers }) => headers.pair ?? {}), ...futureReplicasOf(plan)];
   if (senders.every((sender) => clusterOfShard(sender) === undefined)) return plan;
   const whole = decompress(request.body, Infinity);
   if (!whole.ok) return toRefusal(whole);
@@ -122,7 +123,11 @@ function planWithShards(
   const named = cluster === undefined ? request.named : { ...request.named, cluster };
   const changed = { ...request, named, body: compress(body) };
   const scanned = scanRequest(changed, body);
-  return scanned.ok ? dropFutureSamples(changed, body, scanned.summary, settings) : toRefusal(scanned);
+  return scanned.ok ? planByTime(changed, body, scanned.summary, settings) : toRefusal(scanned);
+}
+
+function futureReplicasOf({ futureSenders = [] }: Plan): readonly FutureSender[] {
+  return futureSenders.filter(({ replica }) => replica !== '');
 }
 
 /** Adds a partial refusal to a plan, merging it with any earlier one. */
@@ -136,14 +141,14 @@ export function withDropped(plan: Plan, refusal: Refusal, dropped: PartialRefusa
   };
 }
 
-/** Drops samples too far in the future, because one of them would make all following samples look late. */
-function dropFutureSamples(
+/** Plans the samples that are on time. Those that are far ahead get records of their own, unless `max_future` drops them. */
+function planByTime(
   request: IncomingRequest,
   data: Uint8Array,
   summary: RequestSummary,
   settings: PlanSettings,
 ): Plan | Refusal {
-  const latestMs = request.receivedAtMs + settings.maxFutureMs;
+  const latestMs = latestMsOf(request.receivedAtMs, settings);
   if ((summary.maxTimestampMs ?? 0) <= latestMs) return planRecords(request, data, summary, settings);
   const series = { advance: (_high: number, _low: number, timestampMs: number): boolean => timestampMs <= latestMs };
   const rewritten = rewrite(request.protocol, data, { replicaLabel: null, series });
@@ -153,6 +158,7 @@ function dropFutureSamples(
   const filtered = { ...request, body: compress(rewritten.body) };
   const plan = planRecords(filtered, rewritten.body, scanned.summary, settings);
   if (!plan.ok) return plan;
+  if (settings.maxFutureMs === undefined) return withFutureSamples(plan, request, summary, settings);
   const { droppedSamples: samples } = rewritten;
   const message = `${samples} samples are more than ${settings.maxFutureMs / 60_000} minutes in the future`;
   const reason = 'too-far-in-future';

@@ -60,6 +60,11 @@ export interface SentName {
   readonly hasUp: boolean;
 }
 
+/** A sender of future samples. Its replica is empty if it has none. */
+export interface FutureSender extends SentName {
+  readonly replica: string;
+}
+
 /** The records to append for a request. */
 export interface Plan {
   readonly ok: true;
@@ -69,6 +74,8 @@ export interface Plan {
   readonly names: readonly SentName[];
   /** The number of its single agents of which not every partition hears. */
   readonly unannouncedAgents?: number;
+  /** This is set if the request has future samples. They count in `summary`, but not in its times, `parts` or `names`. */
+  readonly futureSenders?: readonly FutureSender[];
   readonly summary: Summary;
   /** True if the request is appended as received, in whichever encoding. */
   readonly untouched: boolean;
@@ -308,7 +315,7 @@ function buildRecordKey(tenant: string, key: GroupKey): Uint8Array {
 
 /** This runs for every request, and assignment is several times faster than object spread. */
 function buildHeaders(
-  { tenant, labels, protocol, receivedAtMs, isResuming, counters }: IncomingRequest,
+  { tenant, labels, protocol, receivedAtMs, isResuming, isFuture, counters }: IncomingRequest,
   { key, body: data, summary, headers: runHeaders }: ListedGroup,
   { isGuest, hasTrueEnds, agent }: Origin,
   { roleOf }: PlanSettings,
@@ -321,6 +328,7 @@ function buildHeaders(
     receivedAtMs,
     downTargets: summary.downTargets,
   };
+  if (isFuture === true) headers.isFuture = true;
   if (isUnpaired(key)) Object.assign(headers, agent);
   if (key.kind === 'pair') {
     const { cluster, replica } = key;

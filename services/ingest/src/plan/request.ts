@@ -33,6 +33,8 @@ export interface IncomingRequest {
   readonly receivedAtMs: number;
   /** It is one of the first requests after a start or a failed append. */
   readonly isResuming?: boolean;
+  /** It holds only the future samples of the request that was received. */
+  readonly isFuture?: boolean;
   /** How its records are stored. The default is `snappy`. */
   readonly encoding?: Encoding | undefined;
   /** Chooses the `up` series that the summary lists. */

@@ -52,7 +52,12 @@ export class Door {
   /** @param keys the section `ingest` */
   constructor(keys: object = {}) {
     const config = ingestSection.parse(keys);
-    const own = { limits: limitSettings(config), otlp: config.otlp, maxDecodedBytes: config.max_decoded_size };
+    const own = {
+      limits: limitSettings(config),
+      otlp: config.otlp,
+      maxDecodedBytes: config.max_decoded_size,
+      maxFutureMs: config.max_future,
+    };
     this.ingest = createIngest({
       reader: this.#reader,
       log: {

@@ -60,6 +60,19 @@ describe('a request', () => {
     expect(linesOfRecords(door.records)).toEqual([`{__name__="m"} ${T0} ${2 ** 63}`]);
   });
 
+  it('keeps a future point apart, and makes no target_info for the time until then', async () => {
+    const door = new Door();
+    const aheadMs = T0 + 1_800_000;
+    const points = gauge(point(), point({}, { timeUnixNano: nanos(aheadMs) }));
+    const response = await door.post(requestOf([points], { 'service.name': 's', zone: 'z' }));
+    expect(jsonOf(response)).toEqual({});
+    const times = door.records.map((record) => linesOfRecords([record]).map((line) => Number(line.split(' ').at(-2))));
+    expect(times).toEqual([
+      [T0, T0],
+      [aheadMs, aheadMs],
+    ]);
+  });
+
   it('keeps start times, type, help and unit', async () => {
     const door = new Door();
     const data = { aggregationTemporality: 2, dataPoints: [point({}, { startTimeUnixNano: nanos(T0 - 5) })] };
@@ -140,7 +153,7 @@ describe('a partial success', () => {
     ['invalid-histogram', exponential({ scale: -53 }), 1, /schema/u],
     ['invalid-histogram', exponential({ count: 3 }), 1, /3 observations/u],
   ])('keeps the rest, and counts and explains %s', async (reason, bad, rejected, says) => {
-    const door = new Door();
+    const door = new Door({ max_future: '10m' });
     const response = await door.post(requestOf([bad, gauge(point())]));
     const partialSuccess = { rejectedDataPoints: String(rejected), errorMessage: expect.stringMatching(says) };
     expect([response.status, jsonOf(response)]).toEqual([200, { partialSuccess }]);

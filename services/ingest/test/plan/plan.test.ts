@@ -142,7 +142,7 @@ describe.each(['v1', 'v2'] as const)('planning a %s request', (protocol) => {
     expect(result).toMatchObject({ ok: false, status: 413, reason: 'series-too-large' });
   });
 
-  it('drops and reports samples too far in the future, and keeps the rest', () => {
+  it('drops and reports samples beyond max_future, and keeps the rest', () => {
     const specs = [
       { ...A, name: 'x' },
       { ...A, name: 'y', timestampMs: T0 + 700_000 },
@@ -152,6 +152,26 @@ describe.each(['v1', 'v2'] as const)('planning a %s request', (protocol) => {
     expect({ samples: summary.samples, untouched }).toEqual({ samples: 1, untouched: false });
     expect(partial).toMatchObject({ status: 400, reason: 'too-far-in-future', dropped: [{ samples: 1 }] });
   });
+
+  it.each([A, { cluster: 'c1' }, {}])(
+    'without max_future, gives the future samples of %j their own record',
+    (sender) => {
+      const specs = [
+        { ...sender, name: 'y', timestampMs: T0 + 700_000 },
+        { ...sender, name: 'x' },
+      ];
+      const { records, partial, summary } = planned(specs, protocol, { ...SETTINGS, maxFutureMs: undefined });
+      const described = records.map((record) => {
+        const { samples, span, isFuture } = headersOf(record);
+        return [namesIn(record, protocol), samples, span?.maxTimestampMs, isFuture];
+      });
+      expect(described).toEqual([
+        [['x'], 1, T0, undefined],
+        [['y'], 1, undefined, true],
+      ]);
+      expect([partial, summary.samples, summary.maxTimestampMs]).toEqual([undefined, 2, T0]);
+    },
+  );
 
   it('produces no records if all samples are in the future', () => {
     const { records, partial } = planned([{ ...A, timestampMs: T0 + 700_000 }], protocol);

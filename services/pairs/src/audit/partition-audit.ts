@@ -235,8 +235,8 @@ export class PartitionAudit {
   }
 
   #streamOf({ key: streamKey }: LogRecord, headers: Omit<SamplesHeaders, 'downTargets'>): StreamAudit | undefined {
-    const { tenant, pair, shard = null, samples } = headers;
-    if (streamKey === null || pair === undefined || samples === 0) return undefined;
+    const { tenant, pair, shard = null, span } = headers;
+    if (streamKey === null || pair === undefined || span === undefined) return undefined;
     const streamId = Buffer.from(streamKey).toString();
     if (streamId !== (this.#options.streamId ?? streamId)) return undefined;
     // A partition that was split still shows the input of its sibling.

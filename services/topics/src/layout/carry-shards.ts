@@ -152,6 +152,8 @@ function splitByShard(
 ): readonly CarriedPart[] {
   const decoded = decodeSamplesHeaders(record.headers);
   if (!decoded.ok || decoded.headers.pair === undefined || record.value === null) return [];
+  // Future samples are no part of a series' history.
+  if (decoded.headers.isFuture === true) return [];
   const { protocol, pair, encoding = 'snappy', replicaLabel = dedup.replica_label } = decoded.headers;
   const inflated = inflate(record.value, ingest.max_decoded_size, (data) =>
     split(protocol === '1.0' ? 'v1' : 'v2', data, {

@@ -81,6 +81,8 @@ function sourceOf({ config, unsealedMs = 0, signal }: UnpairedOptions): KeysToRe
 function partsOf({ key: oldKey, value, headers }: LogRecord, { config, spread }: UnpairedOptions): readonly Part[] {
   const decoded = decodeDedupedHeaders(headers);
   if (!decoded.ok || oldKey === null || value === null) return [];
+  // Future samples are no part of a series' history.
+  if (decoded.headers.isFuture === true) return [];
   const { tenant, protocol, agent } = decoded.headers;
   const groupsOf = (cluster: string | undefined): readonly Group[] => {
     const inflated = inflate(value, config.ingest.max_decoded_size, (data) =>

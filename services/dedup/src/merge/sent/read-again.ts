@@ -70,13 +70,13 @@ export async function offsetAt(options: PartitionContext, timeMs: number): Promi
   return (await offsetBefore(options, timeMs)) + 1;
 }
 
-/** Returns a record with its headers, if it has samples of any stream. */
+/** Returns a record with its headers, if it has samples of any stream. Future samples are of none. */
 export function streamEntryOf(record: LogRecord): (ReplicaRecord & { readonly streamId: string }) | undefined {
   const decoded = decodeSamplesHeaders(record.headers);
   if (!decoded.ok) return undefined;
   const { headers } = decoded;
-  const { tenant, pair, shard, samples } = headers;
-  if (pair === undefined || samples === 0 || !isElectable(pair.replica)) return undefined;
+  const { tenant, pair, shard, span } = headers;
+  if (pair === undefined || span === undefined || !isElectable(pair.replica)) return undefined;
   const streamId = shard === undefined ? clusterIdOf(tenant, pair.cluster) : shardId(tenant, pair.cluster, shard);
   return { record, headers, streamId };
 }

@@ -7,6 +7,7 @@ import { printReport } from '@tandem/admin/terminal/output';
 import { ProgressDisplay } from '@tandem/admin/terminal/progress';
 import { formatTime } from '@tandem/admin/text/times';
 import { counted } from '@tandem/admin/text/words';
+import { FUTURE_MS } from '@tandem/records';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
 import { planReplay, type ReplayPlan, type ReplayRequest } from '../../replay/replay-plan.ts';
@@ -27,7 +28,7 @@ export function runReplay(args: ReplayArguments, host: ForwardHost): Promise<Ans
       cluster === undefined
         ? { tenant: args.tenant }
         : { cluster, tenant: await host.tenantOf(site, cluster, args.tenant) };
-    const maxFutureMs = site.config.ingest.max_future;
+    const maxFutureMs = site.config.ingest.max_future ?? FUTURE_MS;
     const plan = await planReplay(context, { ...range, ...scope, target, restart, maxFutureMs });
     printReport({ text: '', notes: [headline(plan, dryRun), ...plan.warnings.map((text) => `warning: ${text}`)] });
     if (dryRun) return { result: planJson(plan), text: '' };
