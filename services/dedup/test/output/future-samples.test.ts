@@ -23,7 +23,7 @@ function onTime(at: number, replica: string): TestRecord {
 /** Returns the record that ingest writes for a sample of x that is an hour ahead. */
 function future(at: number, sender: Pick<TestRequest, 'replica'>): TestRecord {
   const record = recordOf({ at, ...sender, samples: [['x', at + HOUR]] });
-  const { [HEADER.minTimestampMs]: _oldest, [HEADER.maxTimestampMs]: _newest, ...headers } = record.headers ?? {};
+  const { [HEADER.minTimestampMs]: _oldest, [HEADER.maxTimestampMs]: _newest, ...headers } = record.headers;
   return { ...record, headers: { ...headers, future: 'true' } };
 }
 

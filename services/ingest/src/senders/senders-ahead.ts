@@ -1,7 +1,6 @@
 import type { Instruments } from '@tandem/runtime/telemetry';
 
 import type { INGEST_METRICS } from '../metrics.ts';
-import type { NewestSamples } from '../newest-samples.ts';
 import type { FutureSender } from '../plan/records.ts';
 
 /** Further senders are not reported. */
@@ -16,12 +15,17 @@ interface Sender extends Pick<FutureSender, 'cluster' | 'replica'> {
   readonly upAtMs: number;
 }
 
+interface OnTimeSamples {
+  /** Returns when a cluster last sent any, or `-Infinity`. */
+  seenAtMs(tenant: string, cluster: string): number;
+}
+
 /** Finds the senders whose clock is far ahead. A forecast series beside samples that are on time is no fault. */
 export class SendersAhead {
   readonly #senders = new Map<string, Sender>();
-  readonly #onTime: Pick<NewestSamples, 'seenAtMs'>;
+  readonly #onTime: OnTimeSamples;
 
-  constructor(onTime: Pick<NewestSamples, 'seenAtMs'>) {
+  constructor(onTime: OnTimeSamples) {
     this.#onTime = onTime;
   }
 
