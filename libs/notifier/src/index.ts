@@ -1,3 +1,4 @@
+export { ClusterActivity } from './cluster-activity.ts';
 export type { Destination } from './destination.ts';
 export { NOTIFIER_METRICS } from './metrics.ts';
 export { Notifier } from './notifier.ts';

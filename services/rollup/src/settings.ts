@@ -25,7 +25,12 @@ export interface RollupSettings {
   /** How long alerts wait at most for samples that are no backlog of an outage. */
   readonly alertDelayMs?: number | undefined;
   /** The time for which the rules of a tenant go on after its last samples. Those of the default tenant never end. */
-  readonly silentTenants: { readonly forMs: number; readonly defaultTenant?: string };
+  readonly silentTenants: {
+    readonly forMs: number;
+    readonly defaultTenant?: string;
+    /** The full name of `clusters`. With it, they go on beyond `forMs` while a cluster of the tenant is silent. */
+    readonly clustersTopic?: string;
+  };
   /** The idle time after which the wall clock advances the watermark of an unused partition. */
   readonly idleAfterMs: number;
   /** The same timeout for a partition that has had samples. It equals dedup's `watermark_patience`. */

@@ -2,12 +2,17 @@ import type { SilentTenant } from '../checkpoint/checkpoint.ts';
 import type { CompleteEvaluation } from '../pending/pending-evaluations.ts';
 import type { RollupSettings } from '../settings.ts';
 
+/** A tenant that is still missed is looked up again after this long. */
+const MISSED_FOR_MS = 900_000;
+
 /** The first and last evaluation for which a source reported a tenant, Unix ms. */
 interface Known {
   firstMs: number;
   lastMs: number;
   /** Whether a later evaluation has lacked it. */
   isSilent: boolean;
+  /** Its rules run until then, because it had a silent cluster when they were to end. */
+  missedUntilMs?: number;
 }
 
 /** Keeps the rules of a tenant running after its samples have stopped, so that `absent` fires and constants stay. */
@@ -24,6 +29,29 @@ export class KnownTenants {
     for (const { tenant, firstMs, lastMs } of silent) {
       const known = this.#note(tenant, firstMs, lastMs);
       known.isSilent ||= known.lastMs === lastMs;
+    }
+  }
+
+  /**
+   * Keeps the tenants whose rules would end at an evaluation, if they are still missed. Call it before `complete`.
+   *
+   * @param only the tenant whose group it is, if it is not for all
+   * @param readMissed returns the tenants that have a silent cluster
+   */
+  async keepMissed(
+    { timeMs, lanes, includes }: Pick<CompleteEvaluation, 'timeMs' | 'lanes' | 'includes'>,
+    only: string | undefined,
+    readMissed: () => Promise<ReadonlySet<string>>,
+  ): Promise<void> {
+    const ending = this.#known
+      .entries()
+      .filter(([tenant, known]) => timeMs > this.#untilMs(tenant, known) && !lanes.has(tenant))
+      .filter(([tenant]) => (only ?? tenant) === tenant && includes(tenant))
+      .toArray();
+    if (ending.length === 0) return;
+    const missed = await readMissed();
+    for (const [tenant, known] of ending) {
+      if (missed.has(tenant)) known.missedUntilMs = timeMs + MISSED_FOR_MS;
     }
   }
 
@@ -66,7 +94,7 @@ export class KnownTenants {
     return known;
   }
 
-  #untilMs(tenant: string, { lastMs }: Known): number {
-    return lastMs + this.#silentMs(tenant);
+  #untilMs(tenant: string, { lastMs, missedUntilMs = -Infinity }: Known): number {
+    return Math.max(lastMs + this.#silentMs(tenant), missedUntilMs);
   }
 }

@@ -12,6 +12,7 @@ import { encodeRecorded, type RecordAddress, type Recorded } from '../records/ro
 import type { GroupState } from './group-state.ts';
 import type { LostTicks } from './lost-ticks.ts';
 import type { MergeContext } from './merge-context.ts';
+import { readMissedTenants } from './missed-tenants.ts';
 import { reportFailures } from './merge-observer.ts';
 import type { MergeOutbox } from './merge-outbox.ts';
 import type { PrimaryHistory } from './primary-history.ts';
@@ -70,7 +71,9 @@ export class TickRecorder {
     group.lost.ofParts = await this.#lostParts(planned, timeMs);
     group.fillsOf = await past.filling.at(planned, timeMs);
     const hasConstants = group.isPrimary && !hasLanePerCluster(planned);
-    const whole = hasConstants ? this.#context.tenants.complete(evaluation, planned.group.tenant) : evaluation;
+    const { tenants, access } = this.#context;
+    if (hasConstants) await tenants.keepMissed(evaluation, planned.group.tenant, () => readMissedTenants(access));
+    const whole = hasConstants ? tenants.complete(evaluation, planned.group.tenant) : evaluation;
     this.#evaluate(group, whole, stopped);
   }
 

@@ -3,7 +3,7 @@ import { type TopicId, topicName } from '@tandem/log';
 import type { FederationSettings, RollupSettings } from '../settings.ts';
 import type { RollupConfig } from './rollup-config.ts';
 
-/** Nobody can retire a tenant, so its rules end this long after its last sample, unless `dedup.forget_after` is set. */
+/** Without `dedup.forget_after`, a tenant's rules end this long after its last sample, unless it has a silent cluster. */
 const SILENT_TENANT_MS = 86_400_000;
 /** After this long, the clock advances the watermark of an unused partition. Prometheus retries within 5 s. */
 const IDLE_AFTER_MS = 6000;
@@ -42,6 +42,7 @@ export function rollupSettings(config: RollupConfig): RollupSettings {
     silentTenants: {
       forMs: dedup.forget_after === 0 ? Infinity : (dedup.forget_after ?? SILENT_TENANT_MS),
       defaultTenant: ingest.default_tenant,
+      ...(dedup.forget_after === undefined && { clustersTopic: topic('clusters') }),
     },
     idleAfterMs: IDLE_AFTER_MS,
     usedIdleAfterMs: dedup.watermark_patience,

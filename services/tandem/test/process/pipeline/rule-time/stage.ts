@@ -53,6 +53,8 @@ export interface StageOptions {
   readonly alerting?: object;
   /** The limit on pending evaluations. */
   readonly maxPending?: number;
+  /** Replaces the day for which the rules of a silent tenant run at least. */
+  readonly silentTenantMs?: number;
 }
 
 /** The samples of a series by time in seconds. A stale marker is NaN. */
@@ -107,7 +109,9 @@ export class Stage {
     this.#isReal = stream !== undefined;
     // The clock of a test may race ahead of a busy machine.
     const pending = { timeoutMs: 864_000_000, maxPending };
-    this.#settings = { ...rollupSettings(this.#config), tickMs: this.#isReal ? 20 : 2, pending };
+    const settings = rollupSettings(this.#config);
+    const silentTenants = { ...settings.silentTenants, forMs: options.silentTenantMs ?? settings.silentTenants.forMs };
+    this.#settings = { ...settings, silentTenants, tickMs: this.#isReal ? 20 : 2, pending };
     this.#requests = [...requests];
     this.#log = new MemoryLog(this.#storage);
   }
@@ -263,11 +267,11 @@ export class Stage {
   }
 
   /** Appends the command of `tandem ha retire`. */
-  async retire(cluster: string, partition: number): Promise<void> {
+  async retire(cluster: string, partition: number, tenant = 'anonymous'): Promise<void> {
     const pending = { outcome: null, epoch: null, sourcePartition: null, sourceOffset: null };
     const asked = {
       id: cluster,
-      tenant: 'anonymous',
+      tenant,
       cluster,
       command: 'retire',
       replica: null,
