@@ -19,8 +19,8 @@ export interface PlacedSeries extends PartSeries {
 }
 
 export interface SpanReaderOptions {
-  readonly store: StoreReader;
-  readonly places: SeriesPlaces;
+  readonly store: Pick<StoreReader, 'samples' | 'evaluate'>;
+  readonly places: Pick<SeriesPlaces, 'find' | 'placeOf'>;
   readonly tenant: string;
   readonly replicaLabel: string;
   /** Labels that the store has and the stream does not. */
