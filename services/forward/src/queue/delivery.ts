@@ -4,6 +4,7 @@ import { backoffMs, sleep } from '@tandem/runtime/time';
 import type { Target } from '../config/target.ts';
 import type { PartitionObserver, WriteClient } from '../observer.ts';
 import type { Body } from '../prepare/preparer.ts';
+import { isOutage } from '../stores/outages.ts';
 import type { Outcome } from '../transport/transport.ts';
 import { confirmed, type FailedAttempt, type Refusal, unexplained, type Verdict, verdictOf } from '../verdict.ts';
 import { afterFailure, afterProbe, type Content, isStuck, type RequestFailure } from './after-failure.ts';
@@ -110,8 +111,11 @@ export class Delivery {
         if (verdict.kind !== 'retry') return verdict;
         const { reason, message, retryAfterMs = 0, isUnsent = false } = verdict.attempt;
         this.#mayHaveRepeated ||= !isUnsent;
-        // Known words and a `Retry-After` are taken at their word.
-        const status = verdict.isKnown || retryAfterMs > 0 ? undefined : verdict.attempt.status;
+        // Known words and a `Retry-After` are taken at their word. A proxy gives the status of an outage to a large
+        // request too, so that counts only when the request is not divided any more.
+        const isExplained =
+          verdict.isKnown || retryAfterMs > 0 || ((content === 'last' || content === 'aside') && isOutage(outcome));
+        const status = isExplained ? undefined : verdict.attempt.status;
         const failure: RequestFailure = {
           content,
           samples: request.samples,

@@ -22,7 +22,7 @@ const world = fc.record({
   /** Besides these, tenant 3 is refused until the end, when the store takes them all. */
   refusedTenants: fc.constantFrom(0, 0, 2, 18),
   tenantStatus: fc.constantFrom(401, 403, 404, 429, 500, 503),
-  seriesStatus: fc.constantFrom(400, 403, 409, 422, 500, 503),
+  seriesStatus: fc.constantFrom(400, 403, 409, 422, 500),
   /** The store answers 500 to everything during this scrape. */
   outageAt: fc.nat(8),
   delayMs: fc.nat(40),

@@ -40,8 +40,28 @@ function expectSorted(rig: Rig, written: readonly Sample[]): void {
 
 const times = (count: number, from = 0): number[] => Array.from({ length: count }, (_, index) => from + index);
 
+it.each([
+  [502, 'Bad Gateway'],
+  [503, 'cannot take it'],
+  [504, 'Gateway Timeout'],
+  [500, 'send data to ingesters: at least 2 live replicas required, could only find 1'],
+  [500, 'rpc error: code = Unavailable desc = transport is closing'],
+  [500, 'rpc error: code = DeadlineExceeded desc = context deadline exceeded'],
+])('series wait for the part of a store that is down and answers %d %s', async (status, text) => {
+  const rig = new Rig();
+  rig.store.answer = ({ samples }) => (samples.some(([name]) => name.endsWith('3')) ? answer(status, text) : undefined);
+  void rig.start();
+  const written = await write(
+    rig,
+    times(10).map((time) => scrape(20, time)),
+  );
+  rig.store.answer = () => undefined;
+  await pass(60_000);
+  expectSorted(rig, written);
+});
+
 describe('series that a store will not take', () => {
-  it.each([400, 403, 413, 422, 429, 500, 503])('cost no others if it answers %d', async (status) => {
+  it.each([400, 403, 413, 422, 429, 500])('cost no others if it answers %d', async (status) => {
     const rig = refusing(status);
     const written = await write(
       rig,
