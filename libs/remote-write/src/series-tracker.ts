@@ -1,3 +1,4 @@
+import type { HistogramMessage } from '@tandem/prometheus/histogram';
 import type { SampleList } from '@tandem/prometheus/series';
 
 /** Tracks the newest sample of each series. `SeriesTable` implements it. */
@@ -22,6 +23,8 @@ export interface ItemView {
   readonly value: number;
   /** True for a stale marker, which a native histogram carries in its sum. */
   readonly stale: boolean;
+  /** It is absent for a float sample, and is decoded at each use. */
+  readonly histogram: HistogramMessage | undefined;
   /**
    * True if the value only grows until it resets. A native histogram is monotonic unless its reset hint is GAUGE.
    *

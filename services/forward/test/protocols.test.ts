@@ -4,8 +4,8 @@ import { HEADER } from '@tandem/records';
 import { compress, decode, decompress, encode, type Protocol, type SeriesInput } from '@tandem/remote-write';
 import type { WriteOutcome } from '@tandem/remote-write/client';
 
-import { pass, Rig, scrape, useFakeClock } from './queue/rig.ts';
-import { FAILED, type Received } from './queue/store.ts';
+import { pass, Rig, samplesOfReject, scrape, sorted, useFakeClock } from './queue/rig.ts';
+import { FAILED, type Received, refusal, type Sample } from './queue/store.ts';
 
 useFakeClock();
 
@@ -74,11 +74,17 @@ function receiverOf(rig: Rig, toVersion2?: WriteOutcome): Receiver {
   return receiver;
 }
 
+function failure(status: number): WriteOutcome {
+  return { outcome: 'retry', reason: 'server-error', status, message: 'no' };
+}
+
 const WITHOUT_VERSION_2: readonly WriteOutcome[] = [
   TAKEN,
   { outcome: 'refused', status: 415, message: 'unknown content type' },
   { outcome: 'refused', status: 400, message: 'cannot decode', text: 'cannot decode' },
   FAILED,
+  failure(502),
+  failure(503),
 ];
 
 describe('a store with only a URL', () => {
@@ -140,11 +146,35 @@ describe('a store with only a URL', () => {
     },
   );
 
-  it('is not taken for a store without 2.0 while it is down', async () => {
+  it.each([
+    ['a histogram', [], classicAt(1)],
+    [
+      'a float',
+      [{ labels: [{ name: '__name__', value: 'up' }], samples: [{ value: 1, timestampMs: 1 }] }],
+      ['up 1 at 1', ...classicAt(1)],
+    ],
+  ])(
+    'gets a request that begins with %s in 1.0 if it fails 2.0 and every empty request',
+    async (_what, first, expected) => {
+      const rig = new Rig();
+      const { stored } = receiverOf(rig, FAILED);
+      const { answer } = rig.store;
+      rig.store.answer = (request) => (linesOf(request).length === 0 ? FAILED : answer(request));
+      const histogram = { labels, samples: [], histograms: [{ message: CUSTOM, timestampMs: 1 }] };
+      rig.append([['wait', 1]], 'v2', { value: compress(encode('v2', [...first, histogram])) });
+      void rig.start();
+      await pass(60_000);
+      rig.crash();
+      expect([new Set(stored), rig.position, rig.rejects]).toEqual([new Set(expected), 1, []]);
+    },
+  );
+
+  it.each([500, 503])('is not taken for a store without 2.0 while it answers %d to everything', async (status) => {
     const rig = new Rig();
     const { stored } = receiverOf(rig);
     const { answer } = rig.store;
-    rig.store.answer = (request) => (rig.store.requests.length < 8 ? FAILED : answer(request));
+    const backAtMs = Date.now() + 300_000;
+    rig.store.answer = (request) => (Date.now() < backAtMs ? failure(status) : answer(request));
     appendHistogram(rig, 1);
     await rig.drain();
     expect(stored).toEqual(['wait native in v2 at 1']);
@@ -178,7 +208,7 @@ describe('a store with only a URL', () => {
 describe('classic series', () => {
   const V1 = { protobuf_message: 'prometheus.WriteRequest' };
 
-  it.each([V1, { kafka: { topic: 'out', format: 'remote_write' } }, { kafka: { topic: 'out' } }])(
+  it.each([V1, { kafka: { topic: 'out', format: 'remote_write' } }])(
     'stand for custom buckets with %j',
     async (config) => {
       const rig = new Rig(config);
@@ -210,15 +240,6 @@ describe('classic series', () => {
     expect(stored.filter((line) => line.includes('stale'))).toEqual(['wait_bucket,2.5 stale at 2']);
   });
 
-  it.each(['v1', 'v2'] as const)('stand for exponential buckets of %s in a topic of single samples', async (from) => {
-    const rig = new Rig({ kafka: { topic: 'out' } });
-    const { stored } = receiverOf(rig);
-    appendHistogram(rig, 1, EXPONENTIAL, from);
-    await rig.drain();
-    const buckets = ['0.5 0', '1.0 2', '2.0 2', '4.0 3', '+Inf 3'].map((each) => `wait_bucket,${each} at 1`);
-    expect(stored).toEqual([...buckets, 'wait_sum 7 at 1', 'wait_count 3 at 1']);
-  });
-
   it('are not lost if forward crashes between their requests', async () => {
     const queue_config = { max_samples_per_send: 2 };
     const rig = new Rig({ ...V1, queue_config });
@@ -229,6 +250,76 @@ describe('classic series', () => {
     expect([rig.position, rig.progress]).toEqual([0, undefined]);
     rig.crash();
   });
+});
+
+describe('a histogram that its sender also sends as classic series', () => {
+  const V1 = { protobuf_message: 'prometheus.WriteRequest' };
+  const native = (timestampMs: number): SeriesInput[] => [
+    { labels, samples: [], histograms: [{ message: CUSTOM, timestampMs }] },
+  ];
+  const classic = (timestampMs: number, stale = false): SeriesInput[] =>
+    classicAt(timestampMs).map((line) => {
+      const [name = '', value] = line.split(' ');
+      return {
+        labels: name.split(',').map((text, index) => ({ name: index === 0 ? '__name__' : 'le', value: text })),
+        samples: [{ value: Number(value), timestampMs, stale }],
+      };
+    });
+  const ended = (timestampMs: number): SeriesInput[] => [
+    { labels, samples: [{ value: NaN, stale: true, timestampMs }] },
+  ];
+  const allAt = (...times: number[]): string[] => times.flatMap((time) => classicAt(time));
+
+  it.each<[string, SeriesInput[][], string[]]>([
+    ['in one request', [[...native(1), ...classic(1)]], allAt(1)],
+    ['with the classic series first', [classic(1), native(1), classic(2), native(2)], allAt(1, 2)],
+    ['with the native one first', [native(1), classic(1), native(2), classic(2)], allAt(1, 2)],
+    [
+      'with the native one far ahead',
+      [native(1), native(2), classic(1), classic(2), classic(3), native(3)],
+      allAt(1, 2, 3),
+    ],
+    ['between the classic series', [classic(1).slice(0, 2), native(1), classic(1).slice(2)], allAt(1)],
+    ['without its buckets', [[...native(1), ...classic(1).slice(3)]], allAt(1)],
+    ['until the native one ends', [classic(1), native(1), ended(2), classic(2)], allAt(1, 2)],
+    [
+      'until the classic series end',
+      [classic(1), native(1), classic(2, true), native(3)],
+      [...allAt(1, 3), ...classicAt(2, 'stale')],
+    ],
+    ['until the classic series fall silent', [classic(1), native(1), native(90_000)], allAt(1, 90_000)],
+  ])('reaches a 1.0 store once %s', async (_how, requests, expected) => {
+    const rig = new Rig(V1);
+    const { stored } = receiverOf(rig);
+    for (const series of requests) rig.append([['wait', 1]], 'v2', { value: compress(encode('v2', series)) });
+    await rig.drain();
+    expect(stored.toSorted()).toEqual(expected.toSorted());
+  });
+
+  it('is known as such to all partitions of a thread, also if they read their records again', async () => {
+    const rig = new Rig(V1);
+    const { stored } = receiverOf(rig);
+    for (const series of [native(1), classic(1), native(2), classic(2)]) {
+      rig.append([['wait', 1]], 'v2', { value: compress(encode('v2', series)) });
+      await rig.drain();
+    }
+    expect(stored.splice(0)).toEqual(allAt(1, 2));
+    rig.commits.length = 0;
+    await rig.drain();
+    expect(stored).toEqual(allAt(1, 2));
+  });
+});
+
+it.each([
+  ['v1', EXPONENTIAL],
+  ['v2', EXPONENTIAL],
+  ['v2', CUSTOM],
+] as const)('a topic of single samples gets a native histogram of %s under its own name', async (from, message) => {
+  const rig = new Rig({ kafka: { topic: 'out' } });
+  const { stored } = receiverOf(rig);
+  appendHistogram(rig, 1, message, from);
+  await rig.drain();
+  expect(stored).toEqual(['wait native in v1 at 1']);
 });
 
 describe('late samples that a store refuses', () => {
@@ -247,5 +338,35 @@ describe('late samples that a store refuses', () => {
     const onTime = rig.store.requests.filter(({ samples }) => samples.some(([, time]) => time >= 100));
     expect(onTime).toHaveLength(rounds);
     expect(rig.store.requests.length).toBeLessThan(300 + 10 * rounds);
+  });
+
+  it('take none along that its out-of-order window allows, even after many that were too old', async () => {
+    const rig = new Rig();
+    rig.store.answer = ({ samples }) => {
+      if (samples.some(([, time]) => time < 100)) return refusal(400);
+      rig.store.samples.push(...samples);
+      return TAKEN;
+    };
+    const appendLate = (samples: readonly Sample[]): readonly Sample[] => {
+      const late = rig.append(samples);
+      rig.records[late.offset] = { ...late, headers: { ...late.headers, [HEADER.outOfOrder]: 'true' } };
+      return samples;
+    };
+    const old = [1, 2, 3].flatMap((time) => appendLate(scrape(200, time)));
+    void rig.start();
+    await pass(6000);
+    const mixed = [
+      ...appendLate(scrape(200, 4)),
+      ...appendLate([...scrape(50, 98), ...scrape(50, 99), ...scrape(50, 100)]),
+      ...appendLate(scrape(200, 101)),
+      ...appendLate(scrape(1, 101, 'other')),
+    ];
+    await pass(6000);
+    rig.crash();
+    const isAllowed = ([, time]: Sample): boolean => time >= 100;
+    expect(sorted(rig.store.samples)).toEqual(sorted(mixed.filter(isAllowed)));
+    expect(sorted(rig.rejects.flatMap(samplesOfReject))).toEqual(
+      sorted([...old, ...mixed].filter((each) => !isAllowed(each))),
+    );
   });
 });

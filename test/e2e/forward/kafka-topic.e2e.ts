@@ -44,8 +44,6 @@ const HISTOGRAM = {
   resetHint: 0,
   customValues: [],
 };
-/** The classic series of {@link HISTOGRAM}, whose buckets end at 0 and +Inf. */
-const LATENCY = ['a latency_bucket', 'a latency_bucket', 'a latency_count', 'a latency_sum'];
 
 function seriesOf(name: string, more: Readonly<Record<string, string>> = {}): SeriesInput {
   const labels = Object.entries({ __name__: name, cluster: 'prod', __replica__: 'a', ...more });
@@ -121,7 +119,7 @@ describeWith('Kafka topics as targets of the embedded log', () => {
   });
 
   test('json has each sample once with its tenant, and what it leaves out is counted', async () => {
-    await untilHolds(topics.json, [...LATENCY, 'a up', 'a work', 'b up']);
+    await untilHolds(topics.json, ['a latency', 'a up', 'a work', 'b up']);
     const counts = [
       ['dropped_samples', 'relabeled'],
       ['dropped_samples', 'refused'],
@@ -132,7 +130,7 @@ describeWith('Kafka topics as targets of the embedded log', () => {
         async () => (await metric(tandem.url, `tandem_forward_${name}_total`, { target: 'json', reason })) === 1,
         { what: reason },
       );
-    expect(await metric(tandem.url, 'tandem_forward_samples_total', { target: 'json' })).toBe(3 + LATENCY.length);
+    expect(await metric(tandem.url, 'tandem_forward_samples_total', { target: 'json' })).toBe(4);
   });
 
   test('remote_write has every series', async () => {
@@ -168,7 +166,7 @@ describeWith('Kafka topics as targets of the embedded log', () => {
     expect(await run('rejects', 'list', '--output=json')).toMatch(/a record of \d+ bytes is too large for the topic/u);
     await reader.alterTopic(topics.json, 'max.message.bytes', '1048576');
     await run('rejects', 'retry', '--target=json');
-    await untilHolds(topics.json, ['a large', ...LATENCY, 'a up', 'a work', 'b up']);
+    await untilHolds(topics.json, ['a large', 'a latency', 'a up', 'a work', 'b up']);
   });
 
   test('replay sends the samples again', async () => {

@@ -1,5 +1,5 @@
-import { type Bucket, orderedBuckets } from './buckets.ts';
-import { type FloatHistogram, hasCustomBuckets } from './float-histogram.ts';
+import type { Bucket } from './buckets.ts';
+import type { FloatHistogram } from './float-histogram.ts';
 import { observationsBelow, outOfRangeQuantile, valueAt } from './interpolate.ts';
 
 /** A series of a classic histogram. */
@@ -77,24 +77,6 @@ function almostEqual(a: number, b: number): boolean {
   const size = Math.abs(a) + Math.abs(b);
   const scale = a === 0 || b === 0 || size < SMALLEST_NORMAL ? SMALLEST_NORMAL : Math.min(size, Number.MAX_VALUE);
   return Math.abs(a - b) / scale < TOLERANCE;
-}
-
-/**
- * Converts buckets of either kind to classic ones, without the +Inf bucket. An exponential bucket that has no
- * neighbour below it also gives its lower bound, because a classic bucket would reach down to the bound before.
- */
-export function classicBuckets(histogram: FloatHistogram): readonly ClassicBucket[] {
-  if (hasCustomBuckets(histogram)) return cumulativeBuckets(histogram);
-  const counts = new Map<number, number>();
-  let total = 0;
-  for (const { lower, upper, count } of orderedBuckets(histogram)) {
-    if (!counts.has(lower)) counts.set(lower, total);
-    total += count;
-    counts.set(upper, total);
-  }
-  return Array.from(counts, ([upperBound, count]) => ({ upperBound, count })).filter(({ upperBound }) =>
-    Number.isFinite(upperBound),
-  );
 }
 
 /** Converts custom buckets to classic ones. It omits the +Inf bucket, whose count is the histogram's count. */

@@ -26,3 +26,23 @@ function formatBucket(opening: string, { lower, upper, count }: Bucket, closing:
 function formatNumber(value: number): string {
   return Object.is(value, -0) ? '-0' : formatShortest(value);
 }
+
+/** A bucket as Prometheus' query API gives it. */
+export interface BoundedBucket extends Bucket {
+  /** Which bounds belong to it: 0 is the upper one, 1 the lower one, and 3 both. */
+  readonly boundaries: 0 | 1 | 3;
+}
+
+/** Lists the buckets that are not empty, in ascending order. */
+export function boundedBuckets(histogram: FloatHistogram): readonly BoundedBucket[] {
+  const { zeroThreshold, zeroCount } = histogram;
+  const isCustom = hasCustomBuckets(histogram);
+  const negative = bucketsOf(histogram, 'negative', zeroThreshold).reverse();
+  const positive = bucketsOf(histogram, 'positive', isCustom ? -Infinity : zeroThreshold);
+  const all: BoundedBucket[] = [
+    ...negative.map((bucket): BoundedBucket => ({ boundaries: 1, ...bucket })),
+    { boundaries: 3, lower: -zeroThreshold, upper: zeroThreshold, count: zeroCount },
+    ...positive.map((bucket): BoundedBucket => ({ boundaries: bucket.lower === -Infinity ? 3 : 0, ...bucket })),
+  ];
+  return all.filter(({ count }) => count !== 0);
+}

@@ -8,7 +8,7 @@ export {
   subtract,
   sumHistograms,
 } from './arithmetic.ts';
-export { bucketFraction, bucketQuantile, type ClassicBucket, classicBuckets } from './classic-buckets.ts';
+export { bucketFraction, bucketQuantile, type ClassicBucket, cumulativeBuckets } from './classic-buckets.ts';
 export {
   type Buckets,
   CUSTOM_BUCKETS,
@@ -19,7 +19,7 @@ export {
   isStorable,
   type ResetHint,
 } from './float-histogram.ts';
-export { formatHistogram } from './format.ts';
+export { type BoundedBucket, boundedBuckets, formatHistogram } from './format.ts';
 export { detectReset, histogramIncrease } from './increase.ts';
 export { fromMessage, type HistogramMessage, type Span, toMessage } from './remote-write.ts';
 export {

@@ -21,13 +21,6 @@ export interface TakenHistogram {
   readonly message: HistogramMessage | undefined;
 }
 
-export interface TakeOptions {
-  /** Whether histograms with exponential buckets are taken, besides those with custom buckets. */
-  readonly exponential: boolean;
-  /** Whether earlier requests had histograms of a series taken out. A stale marker does not tell what it ends. */
-  readonly wasTaken: (key: string) => boolean;
-}
-
 export interface TakenHistograms {
   readonly ok: true;
   /** The rest of the request, as a view into the input. */
@@ -36,8 +29,17 @@ export interface TakenHistograms {
   readonly taken: readonly TakenHistogram[];
 }
 
-/** Takes native histograms, and the stale markers of their series, out of an uncompressed request. It works in place. */
-export function takeHistograms(protocol: Protocol, data: Uint8Array, options: TakeOptions): TakenHistograms | Failure {
+/**
+ * Takes the histograms with custom buckets, and the stale markers of their series, out of an uncompressed request. It
+ * works in place.
+ *
+ * @param wasTaken whether earlier requests had histograms of a series taken out. A stale marker does not tell what it ends.
+ */
+export function takeHistograms(
+  protocol: Protocol,
+  data: Uint8Array,
+  wasTaken: (key: string) => boolean = () => false,
+): TakenHistograms | Failure {
   const taken: TakenHistogram[] = [];
   const indexes: number[] = [];
   const keys = new Set<string>();
@@ -49,12 +51,11 @@ export function takeHistograms(protocol: Protocol, data: Uint8Array, options: Ta
       let labels: readonly Label[] | undefined;
       for (let index = 0; index < items.length; index++) {
         item.moveTo(index);
-        const message = items.kind(index) === NATIVE ? readHistogram(walker.cursor, items.from(index)) : undefined;
+        const message = item.histogram;
         if (message === undefined && !item.stale) continue;
         const key = `${high} ${low}`;
-        const hasWantedBuckets = message !== undefined && (options.exponential || message.schema === CUSTOM_BUCKETS);
-        const endsTaken = item.stale && (keys.has(key) || options.wasTaken(key));
-        if (!hasWantedBuckets && !endsTaken) continue;
+        const endsTaken = item.stale && (keys.has(key) || wasTaken(key));
+        if (message?.schema !== CUSTOM_BUCKETS && !endsTaken) continue;
         labels ??= decodeLabels(walker);
         keys.add(key);
         indexes.push(passed + index);

@@ -1,6 +1,8 @@
+import type { HistogramMessage } from '@tandem/prometheus/histogram';
 import { isStaleMarker } from '@tandem/prometheus/series';
 
 import { spanEquals } from '../protobuf/cursor.ts';
+import { readHistogram } from '../protobuf/histogram-message.ts';
 import { HISTOGRAM, METRIC_TYPE, RESET_HINT_GAUGE } from '../protobuf/tags.ts';
 import { enumAt, uint64At } from '../protobuf/varint.ts';
 import type { ItemView } from '../series-tracker.ts';
@@ -35,6 +37,12 @@ export class CurrentItem implements ItemView {
     const index = this.#index;
     if (series.items.kind(index) === NATIVE) return this.#histogram.read(index).stale;
     return isStaleAt(cursor.view, series.items.valueAt(index));
+  }
+
+  get histogram(): HistogramMessage | undefined {
+    const { series, cursor } = this.#walker;
+    const index = this.#index;
+    return series.items.kind(index) === NATIVE ? readHistogram(cursor, series.items.from(index)) : undefined;
   }
 
   get monotonic(): boolean {

@@ -26,7 +26,7 @@ export type TransportSettings =
   | ({ readonly kind: 'kafka' } & TopicSettings);
 
 /** What a request can hold besides float samples. */
-export type Extra = 'histograms' | 'exemplars' | 'metadata';
+export type Extra = 'exemplars' | 'metadata';
 
 /** The resolved settings of one target. */
 export interface Target {
@@ -51,8 +51,10 @@ export interface Target {
   readonly metadata: { readonly send: boolean; readonly sendIntervalMs: number; readonly maxSamplesPerSend: number };
   readonly sendExemplars: boolean;
   readonly sendNativeHistograms: boolean;
-  /** What the settings ask for, but the target's format has no place for. Histograms then become classic ones. */
+  /** What the settings ask for, but the target's format has no place for. */
   readonly unfit: ReadonlySet<Extra>;
+  /** Whether its requests become single samples, so that they may have custom buckets in 1.0 too. */
+  readonly takesSingleSamples: boolean;
   readonly maxRetryAfterMs: number;
   /** How far partitions may get apart in sample time. 0 is no limit. */
   readonly maxLeadMs: number;
@@ -86,6 +88,7 @@ export function targetSettings(config: TargetConfig): Target {
     sendExemplars: config.send_exemplars && !unfit.has('exemplars'),
     sendNativeHistograms: config.send_native_histograms,
     unfit,
+    takesSingleSamples: takesSingleSamples(config),
     maxRetryAfterMs: config.max_retry_after,
     maxLeadMs: config.max_lead,
     ageLimit: ageLimitOf(config),
@@ -107,10 +110,13 @@ function transportOf(config: TargetConfig, { ids: tenantIds }: Tenancy): Transpo
   return { kind: 'http', url: url?.reveal() ?? '', timeoutMs, http, tenantHeader, tenantIds, compression };
 }
 
+function takesSingleSamples({ kafka }: TargetConfig): boolean {
+  return kafka !== undefined && kafka.format !== 'remote_write';
+}
+
 function unfitOf(config: TargetConfig): ReadonlySet<Extra> {
   const unfit = new Set<Extra>();
-  if (config.kafka === undefined || config.kafka.format === 'remote_write') return unfit;
-  if (config.send_native_histograms) unfit.add('histograms');
+  if (!takesSingleSamples(config)) return unfit;
   if (config.send_exemplars) unfit.add('exemplars');
   if (config.metadata_config.send) unfit.add('metadata');
   return unfit;

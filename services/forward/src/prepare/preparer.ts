@@ -10,6 +10,7 @@ import {
   inflate,
   type Protocol,
   removeBlanked,
+  removeClassicSamples,
   strip,
   type StripOptions,
   takeHistograms,
@@ -23,7 +24,8 @@ import type { Target } from '../config/target.ts';
 import { isSent } from '../config/tenants.ts';
 import type { Admission, Obstacle } from '../routing/admission.ts';
 import { ageCutoffMs, withoutOldSamples } from './age-limit.ts';
-import { ClassicSeries } from './classic-series.ts';
+import type { ClassicOrigins } from './classic-origins.ts';
+import { asTheyAre, ClassicSeries } from './classic-series.ts';
 import type { DropCounts } from './drop-reasons.ts';
 import type { FamilyCache } from './family-cache.ts';
 import { MetadataSchedule } from './metadata-schedule.ts';
@@ -41,8 +43,6 @@ export interface Body {
   readonly samples: number;
   /** The body has only metadata, and merging it could exceed the target's limit. */
   readonly isMetadata?: true;
-  /** The body has classic series that stand for native histograms, so its series are not those of its record. */
-  readonly isClassic?: true;
 }
 
 /** With `as-needed`, a record is prepared in 2.0 if 1.0 would lose some of it. */
@@ -50,6 +50,8 @@ export type ProtocolChoice = Protocol | 'as-needed';
 
 export interface Prepared {
   readonly ok: true;
+  /** Whether histograms with custom buckets have changed the bodies in a way that another owner may not repeat. */
+  readonly isReshaped?: boolean;
   /** To be sent in this order. Empty if the record has nothing for the target. */
   readonly bodies: readonly Body[];
   /** What was left out. */
@@ -65,12 +67,14 @@ export interface Unsendable extends Obstacle {
 export interface PreparerOptions {
   readonly target: Pick<
     Target,
-    'tenancy' | 'relabelingOf' | 'metadata' | 'sendExemplars' | 'sendNativeHistograms' | 'unfit'
+    'tenancy' | 'relabelingOf' | 'metadata' | 'sendExemplars' | 'sendNativeHistograms' | 'unfit' | 'takesSingleSamples'
   > & {
     readonly queue: Pick<Target['queue'], 'sampleAgeLimitMs'>;
   };
   /** Shared by all partitions of the target. */
   readonly families: FamilyCache;
+  /** Shared too, because the series of a sender without a cluster label are in all partitions. */
+  readonly origins: ClassicOrigins;
   readonly maxDecodedBytes: number;
   /** Whether the records are Tandem's own results, which are in 1.0 even if they have custom buckets. */
   readonly hasResults?: boolean;
@@ -100,6 +104,7 @@ interface Draft {
   readonly cutoffMs: number | undefined;
   readonly reduce: Reduce | undefined;
   readonly timestampMs: number;
+  readonly isLate: boolean;
   readonly protocol: Protocol;
   /** Uncompressed request. */
   data: Uint8Array;
@@ -108,8 +113,8 @@ interface Draft {
   samples: number;
   /** They take the place of `block` after a conversion to 1.0. */
   parts: readonly Body[];
-  /** They stand for the native histograms that the target cannot take. */
-  classic: readonly Body[];
+  /** They stand for the histograms with custom buckets. It is set only if those have changed `data`. */
+  histograms: readonly Body[] | undefined;
   /** Metadata that a 1.0 target gets in bodies of its own. */
   families: readonly Family[];
   readonly dropped: DropCounts;
@@ -119,12 +124,13 @@ interface Draft {
 export class Preparer {
   readonly #options: PreparerOptions;
   readonly #pending = new Map<string, Pending>();
-  readonly #classic = new ClassicSeries();
+  readonly #classic: ClassicSeries;
   #forgottenExemplars = 0;
   #hasNeededV2 = false;
 
   constructor(options: PreparerOptions) {
     this.#options = options;
+    this.#classic = new ClassicSeries(() => options.now(undefined));
   }
 
   /** @throws {NoMemoryError} so that the record is reread instead of rejected */
@@ -156,9 +162,21 @@ export class Preparer {
     );
     if ((relabeling ?? cutoffMs ?? reduce) === undefined && this.#passesUnread(pending, protocol, to, samples))
       return { ok: true, bodies: [{ body: block, protocol, samples }], dropped: {} };
-    const draft = { tenant, pending, relabeling, cutoffMs, reduce, timestampMs, protocol, block, samples } as const;
+    const isLate = HEADER.outOfOrder in record.headers;
+    const draft = {
+      tenant,
+      pending,
+      relabeling,
+      cutoffMs,
+      reduce,
+      timestampMs,
+      isLate,
+      protocol,
+      block,
+      samples,
+    } as const;
     const inflated = inflate(block, this.#options.maxDecodedBytes, (data) =>
-      this.#convert({ data, parts: [], classic: [], families: [], dropped: {}, ...draft }, to),
+      this.#convert({ data, parts: [], histograms: undefined, families: [], dropped: {}, ...draft }, to),
     );
     const result = inflated.ok ? inflated.value : inflated;
     return result.ok ? result : unreadable(result, samples);
@@ -215,7 +233,7 @@ export class Preparer {
 
   /** Whether a 1.0 record can have histograms that the target does not take as they are. */
   get #mustReadV1(): boolean {
-    return this.#options.hasResults === true || this.#options.target.unfit.has('histograms');
+    return this.#options.hasResults === true && !this.#options.target.takesSingleSamples;
   }
 
   /** Once a record has needed 2.0, the later ones keep to it, so that a series does not change its protocol all the time. */
@@ -235,12 +253,18 @@ export class Preparer {
       this.#strip(draft, to) ??
       (to === 'v1' ? this.#toV1(draft) : this.#toV2(draft));
     if (failure !== undefined) return failure;
-    const { block, parts, classic, samples, dropped, families } = draft;
+    const { block, parts, histograms, samples, dropped, families } = draft;
     dropped['exemplar-without-sample'] = draft.pending.exemplars.trim() + this.#takeForgotten();
-    const series = [...(block === undefined ? parts : [{ body: block, protocol: to, samples }]), ...classic];
+    const series = [...(block === undefined ? parts : [{ body: block, protocol: to, samples }]), ...(histograms ?? [])];
+    const isReshaped = histograms !== undefined && { isReshaped: true };
     if (this.#options.target.unfit.has('metadata'))
-      return { ok: true, bodies: series, dropped: { ...dropped, 'metadata-not-in-format': families.length } };
-    return { ok: true, bodies: [...series, ...this.#metadataBodies(families)], dropped };
+      return {
+        ok: true,
+        bodies: series,
+        dropped: { ...dropped, 'metadata-not-in-format': families.length },
+        ...isReshaped,
+      };
+    return { ok: true, bodies: [...series, ...this.#metadataBodies(families)], dropped, ...isReshaped };
   }
 
   /**
@@ -271,7 +295,7 @@ export class Preparer {
   /** Like {@link #toV2}, this leaves what is to be sent in `block`, or else in `parts`. */
   #toV1(draft: Draft): Failure | undefined {
     if (draft.protocol === 'v1') {
-      const failure = this.#mustReadV1 ? this.#toClassic(draft) : undefined;
+      const failure = this.#mustReadV1 ? this.#reshape(draft, true) : undefined;
       if (failure === undefined && draft.data.length > 0) draft.block ??= compress(draft.data);
       return failure;
     }
@@ -282,10 +306,8 @@ export class Preparer {
     draft.parts = converted.bodies;
     draft.families = converted.families;
     draft.dropped['start-timestamp-on-1.0'] = converted.droppedStartTimestamps;
-    const takesAll = this.#options.target.unfit.has('histograms');
-    if (converted.droppedHistograms === 0 && this.#classic.isEmpty && !takesAll) return undefined;
-    const failure = this.#toClassic(draft);
-    if (failure !== undefined || draft.classic.length === 0) return failure;
+    const failure = this.#reshape(draft, converted.droppedHistograms > 0 || !this.#classic.isEmpty);
+    if (failure !== undefined || draft.histograms === undefined) return failure;
     // The first conversion has given the metadata, which the rest lacks for the histograms.
     const rest = toV1InParts(draft);
     if (!rest.ok) return rest;
@@ -293,18 +315,41 @@ export class Preparer {
     return undefined;
   }
 
-  /** Moves the native histograms that the target cannot take from `data` to `classic`. */
-  #toClassic(draft: Draft): Failure | undefined {
-    const rest = takeHistograms(draft.protocol, draft.data, {
-      exponential: this.#options.target.unfit.has('histograms'),
-      wasTaken: (key) => this.#classic.has(draft.tenant, key),
-    });
+  /** Moves the histograms with custom buckets from `data` to `histograms`, in a form that the target takes. */
+  #reshape(draft: Draft, mayHaveAny: boolean): Failure | undefined {
+    const { target, origins } = this.#options;
+    const { tenant } = draft;
+    const failure = target.takesSingleSamples ? undefined : this.#leaveOutConverted(draft);
+    if (failure !== undefined || !mayHaveAny) return failure;
+    const rest = takeHistograms(draft.protocol, draft.data, (key) => this.#classic.has(tenant, key));
     if (!rest.ok) return rest;
     if (rest.taken.length === 0) return undefined;
     draft.data = rest.body;
     draft.block = undefined;
     draft.samples -= rest.taken.length;
-    draft.classic = this.#classic.convert(draft.tenant, rest.taken);
+    draft.histograms = target.takesSingleSamples
+      ? asTheyAre(rest.taken)
+      : this.#classic.convert(tenant, rest.taken, (series, timestampMs) => {
+          const isWanted = origins.claim(tenant, series, timestampMs);
+          if (!isWanted) countCopies(draft, 1);
+          return isWanted;
+        });
+    return undefined;
+  }
+
+  /** Late samples fill a gap, so conversion has not given them even if it has given earlier and later ones. */
+  #leaveOutConverted(draft: Draft): Failure | undefined {
+    if (draft.isLate) return undefined;
+    const rest = removeClassicSamples(draft.protocol, draft.data, (series, timestampMs, isStale) =>
+      this.#options.origins.wasConverted(draft.tenant, series, timestampMs, isStale),
+    );
+    if (!rest.ok) return rest;
+    if (rest.removed === 0) return undefined;
+    draft.data = rest.body;
+    draft.block = undefined;
+    draft.samples -= rest.removed;
+    draft.histograms = [];
+    countCopies(draft, rest.removed);
     return undefined;
   }
 
@@ -335,6 +380,10 @@ export class Preparer {
       });
     return bodies;
   }
+}
+
+function countCopies({ dropped }: Draft, count: number): void {
+  dropped['histogram-in-both-forms'] = (dropped['histogram-in-both-forms'] ?? 0) + count;
 }
 
 /** Metadata counts, because Prometheus ignores it in 1.0. */

@@ -1,21 +1,24 @@
-import { compress, declaredLength, encode, type Protocol } from '@tandem/remote-write';
+import { compress, declaredLength, encode, type Protocol, takeHistograms, toV1 } from '@tandem/remote-write';
 
 import type { WriteClient } from '../observer.ts';
+import { ClassicSeries } from '../prepare/classic-series.ts';
 import { recognize } from '../stores/answers.ts';
 import type { Outcome, Request } from '../transport/transport.ts';
+import { oneSampleOf } from './divide.ts';
+import { readBody } from './piece.ts';
 import type { TargetLimits } from './target-limits.ts';
 
 /** A store that takes only 1.0 is asked again after this long, because it may have been upgraded. */
 const ASK_AGAIN_MS = 600_000;
-/** These statuses come from a limit or a proxy, and say nothing about the protocol. */
-const UNAVAILABLE: ReadonlySet<number | undefined> = new Set([undefined, 408, 429, 502, 503, 504]);
-/** A store with these answers has no 2.0. No backend that fails every second or third request gives them. */
-const PROOF_OF_V1: readonly (readonly [protocol: Protocol, isTaken: boolean])[] = [
-  ['v1', true],
-  ['v1', true],
-  ['v2', false],
-  ['v2', false],
-];
+/** A limit or a missing answer says nothing about the protocol. */
+const UNAVAILABLE: ReadonlySet<number | undefined> = new Set([undefined, 408, 429]);
+/**
+ * A store that takes these requests of 1.0 and fails those of 2.0 has no 2.0. No backend that fails every second or
+ * third request does that, and one that fails at random does it once in 4,096 times at most.
+ */
+const PROOF_OF_V1: readonly Protocol[] = ['v1', 'v2', 'v2', 'v1', 'v1', 'v2', 'v2', 'v1', 'v1', 'v2', 'v2', 'v1'];
+/** The store gets the sample of a proof several times, so a short outage is waited out first. */
+const ATTEMPTS_BEFORE_SAMPLE = 5;
 
 /**
  * Sends to a store whose entry names no protocol. The store gets samples in 2.0 only after it has answered an empty 2.0
@@ -59,14 +62,33 @@ export class Negotiator implements WriteClient {
     return outcome;
   }
 
-  /** Tells a store that fails because of the protocol from one that is down. */
+  /** Tells a store that fails because of the protocol from one that is down. Some fail every empty request. */
   async #failsOnlyV2(request: Request, { status }: Outcome): Promise<boolean> {
     if (UNAVAILABLE.has(status)) return false;
-    for (const [protocol, isTaken] of PROOF_OF_V1) {
-      const answer = await this.#sendEmpty(request, protocol);
-      if (isTaken ? answer.outcome === 'retry' : answer.status !== status) return false;
+    if (await this.#takesOnly(compress(encode('v1', [])), request, status)) return true;
+    const sample = (request.attempt ?? 0) >= ATTEMPTS_BEFORE_SAMPLE ? this.#sampleInV1(request) : undefined;
+    return sample !== undefined && this.#takesOnly(sample, request, status);
+  }
+
+  async #takesOnly(bodyInV1: Uint8Array, request: Request, statusOfV2: number | undefined): Promise<boolean> {
+    for (const protocol of PROOF_OF_V1) {
+      const fits =
+        protocol === 'v1'
+          ? (await this.#client.send({ ...request, protocol, body: bodyInV1 })).outcome !== 'retry'
+          : (await this.#sendEmpty(request, protocol)).status === statusOfV2;
+      if (!fits) return false;
     }
     return true;
+  }
+
+  /** Returns the first sample of a request, as a store with 1.0 would get it. */
+  #sampleInV1({ body, protocol }: Request): Uint8Array | undefined {
+    const sample = oneSampleOf([{ body, protocol, samples: 1 }], 0, 'first');
+    if (sample === undefined) return undefined;
+    const converted = readBody(sample, (_protocol, data) => toV1(data));
+    if (converted?.droppedHistograms === 0) return converted.block;
+    const taken = readBody(sample, takeHistograms)?.taken ?? [];
+    return new ClassicSeries(this.#now).convert('', taken, () => true)[0]?.body;
   }
 
   #sendEmpty(request: Request, protocol: Protocol): Promise<Outcome> {

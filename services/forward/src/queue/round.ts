@@ -1,6 +1,6 @@
 import type { LogRecord } from '@tandem/log';
 
-import type { Body, Prepared, Preparer, ProtocolChoice } from '../prepare/preparer.ts';
+import type { Prepared, Preparer, ProtocolChoice } from '../prepare/preparer.ts';
 import { joinParts } from '../routing/parts.ts';
 import { IS_TAKEN } from '../stores/repeats.ts';
 import type { Rejected, Shortfall } from '../verdict.ts';
@@ -27,7 +27,7 @@ export class Round {
   readonly #refused = new Map<LogRecord, Refused[]>();
   readonly #partlyAccepted = new Set<LogRecord>();
   #end = 0;
-  #hasClassic = false;
+  #isReshaped = false;
 
   /** @param inherited what the partition's earlier owners have had accepted */
   constructor(preparer: Preparer, inherited: Progress) {
@@ -45,7 +45,7 @@ export class Round {
     const { offset } = source;
     const part = partKeyOf(source);
     this.#end = offset + 1;
-    const bodies = this.#prepare(source, protocol);
+    const { bodies, isReshaped = false } = this.#prepare(source, protocol) ?? {};
     if (bodies === undefined) {
       const share = new Share(WHOLE_RECORD);
       share.outcome = 'refused';
@@ -60,7 +60,7 @@ export class Round {
       }
       let known: SeriesOrder | undefined;
       const order = (): SeriesOrder => (known ??= orderOf(hashesOf(body)));
-      const isCovered = this.#inherited.covers(offset) && body.isClassic !== true;
+      const isCovered = this.#inherited.covers(offset) && !isReshaped;
       const piece = isCovered ? this.#withoutAccepted(whole, order()) : whole;
       if (piece !== undefined) this.#records.push({ offset, part, share: piece.share, order });
       return piece ?? [];
@@ -70,7 +70,7 @@ export class Round {
   /** Converts a piece for a target that has fallen back to 1.0. */
   toV1(piece: Piece): Piece[] {
     const { source, share } = piece;
-    const bodies = this.#prepare(asRecord(piece), 'v1');
+    const bodies = this.#prepare(asRecord(piece), 'v1')?.bodies;
     const parts = (bodies ?? []).map((body) => ({
       source,
       share: new Share(body.isMetadata === true ? NO_SERIES : share.extent),
@@ -107,11 +107,11 @@ export class Round {
    * Returns what has been accepted, or `undefined` if that is too scattered. Refused samples are gaps too, because they
    * reach `rejects` only when the round ends.
    *
-   * A round with classic series has no progress. The next owner may send their histograms as they are, and would look
-   * those up by other hashes.
+   * A round with a reshaped record has no progress. The next owner may send its histograms in another form, and would
+   * look those up by other hashes.
    */
   progress(): Progress | undefined {
-    if (this.#hasClassic) return undefined;
+    if (this.#isReshaped) return undefined;
     const gaps = gapsOf(this.#records);
     const leftOut = this.dropped.reduce((most, counts) => Math.max(most, leftOutBy(counts)), 0);
     return gaps && new Progress(this.#end, gaps, leftOut).union(this.#inherited);
@@ -130,12 +130,12 @@ export class Round {
   }
 
   /** Returns `undefined` if the record cannot be sent. */
-  #prepare(record: LogRecord, protocol: ProtocolChoice): readonly Body[] | undefined {
+  #prepare(record: LogRecord, protocol: ProtocolChoice): Prepared | undefined {
     const prepared = this.#preparer.prepare(record, protocol);
     if (prepared.ok) {
       this.dropped.push(prepared.dropped);
-      this.#hasClassic ||= prepared.bodies.some(({ isClassic }) => isClassic === true);
-      return prepared.bodies;
+      this.#isReshaped ||= prepared.isReshaped === true;
+      return prepared;
     }
     const { reason, detail, samples } = prepared;
     this.#unsendable.push({ record, reason, detail, samples, unconfirmed: 0, isPartial: false });

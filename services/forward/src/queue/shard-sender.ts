@@ -1,4 +1,5 @@
 import type { LogRecord } from '@tandem/log';
+import { HEADER } from '@tandem/records';
 import { inTurn } from '@tandem/runtime/time';
 
 import { unexplained } from '../verdict.ts';
@@ -151,8 +152,8 @@ export class ShardSender {
     const { aside, mayBeRepeated, now } = this.#options;
     const untilMs = this.#thoroughUntilMs ?? Infinity;
     if (depth !== 'none' && (untilMs === Infinity || (now() < untilMs && aside.openSearch().spend(2)))) return depth;
-    // A repeated record must never cost a new one.
-    return mayBeRepeated(source) ? 'records' : 'none';
+    // A repeated record must never cost a new one, nor a record that is too old one that is only late.
+    return mayBeRepeated(source) || isLate(source) ? 'records' : 'none';
   }
 
   /** Whether smaller requests may be all that the target needs. It would be wrong to give up on those. */
@@ -231,9 +232,27 @@ export class ShardSender {
     const refusal = setback.kind === 'stuck' ? await this.#request(pieces, setback, 'last') : setback;
     if (refusal === undefined) return;
     if (refusal.kind === 'stuck') return this.#giveUp(pieces, refusal);
+    const [piece] = pieces;
+    const isOneLate = pieces.length === 1 && piece !== undefined && isLate(piece.source);
+    const refused = isOneLate && setback.kind !== 'stuck' ? await this.#sendNewest(piece, refusal) : pieces;
+    if (refused.length === 0) return;
     this.#hasGivenUp = true;
-    round.refuse(pieces, refusal);
-    aside.refused(delivery.tenant, pieces, refusal.detail);
+    round.refuse(refused, { ...refusal, missing: Math.min(refusal.missing, sizeOf(refused).samples) });
+    aside.refused(delivery.tenant, refused, refusal.detail);
+  }
+
+  /**
+   * Sends as many of the newest samples of a refused piece as an out-of-order window allows, and returns the others in
+   * order. It begins with one sample and doubles that, so a piece that is too old altogether costs one request.
+   */
+  async #sendNewest(piece: Piece, refusal: Setback): Promise<Piece[]> {
+    const parts = inShrinkingParts(piece);
+    if (parts.length === 1) return parts;
+    for (let newest = parts.pop(); newest !== undefined; newest = parts.pop()) {
+      const setback = await this.#request([newest], refusal).finally(() => this.#committing);
+      if (setback !== undefined) return [...parts, ...(await this.#sendNewest(newest, refusal))];
+    }
+    return [];
   }
 
   /** Returns a setback if smaller requests might succeed. Otherwise the pieces are settled. */
@@ -281,4 +300,14 @@ export class ShardSender {
 function halve(piece: Piece): Piece[] {
   const halves = halvesBySeries(piece);
   return halves.length > 0 ? halves : halvesByTime(piece);
+}
+
+/** Returns the older half, the older half of the rest, and so on down to the newest sample. */
+function inShrinkingParts(piece: Piece): Piece[] {
+  const [older, newer] = halvesByTime(piece);
+  return older === undefined || newer === undefined ? [piece] : [older, ...inShrinkingParts(newer)];
+}
+
+function isLate({ headers }: LogRecord): boolean {
+  return HEADER.outOfOrder in headers;
 }

@@ -2,10 +2,12 @@ import { readFileSync } from 'node:fs';
 
 import { describe, expect, test } from '@jest/globals';
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
+import type { HistogramMessage } from '@tandem/prometheus/histogram';
 import { anyCharacter } from '@tandem/testing/arbitraries';
 import avro from 'avsc';
 import * as fc from 'fast-check';
 
+import { asTheyAre } from '../../src/prepare/classic-series.ts';
 import { avroFormat } from '../../src/transport/kafka/avro-format.ts';
 import type { Format } from '../../src/transport/kafka/format.ts';
 import { jsonFormat } from '../../src/transport/kafka/json-format.ts';
@@ -41,7 +43,7 @@ describe.each([
     (value: Buffer): object => {
       const sample = JSON.parse(value.toString()) as { value: string; timestamp: string };
       const number = Number(sample.value.replace('Inf', 'Infinity'));
-      return { ...sample, value: number, timestamp: Date.parse(sample.timestamp), stale: false };
+      return { ...sample, value: number, timestamp: Date.parse(sample.timestamp), stale: false, histogram: null };
     },
   ],
   ['avro', AVRO, (value: Buffer): object => ({ ...(SAMPLE.fromBuffer(value.subarray(5)) as object) })],
@@ -56,6 +58,7 @@ describe.each([
           timestamp,
           value,
           stale: false,
+          histogram: null,
         })),
       );
       expect(records.map(({ value }) => read(Buffer.from(value ?? [])))).toEqual(expected);
@@ -109,6 +112,64 @@ test('avro begins with a zero and the schema’s ID, and has a field for stale m
   const value = Buffer.from(record?.value ?? []);
   expect([...value.subarray(0, 5)]).toEqual([0, 0, 0, 1, 2]);
   expect(SAMPLE.fromBuffer(value.subarray(5))).toMatchObject({ value: NaN, stale: true });
+});
+
+describe('a native histogram', () => {
+  const EXPONENTIAL: HistogramMessage = {
+    countInt: 6,
+    sum: 7.5,
+    schema: 0,
+    zeroThreshold: 0.75,
+    zeroCountInt: 1,
+    negativeSpans: [{ offset: 1, length: 1 }],
+    negativeDeltas: [2],
+    negativeCounts: [],
+    positiveSpans: [{ offset: 0, length: 3 }],
+    positiveDeltas: [2, -2, 1],
+    positiveCounts: [],
+    resetHint: 0,
+    customValues: [],
+  };
+  const CUSTOM: HistogramMessage = {
+    ...EXPONENTIAL,
+    countInt: 3,
+    schema: -53,
+    zeroThreshold: 0,
+    zeroCountInt: 0,
+    negativeSpans: [],
+    negativeDeltas: [],
+    customValues: [1, 2.5],
+  };
+
+  async function valueOf(format: Format, message: HistogramMessage): Promise<Buffer> {
+    const labels = [{ name: '__name__', value: 'wait' }];
+    const [request = requestOf([])] = asTheyAre([{ key: '', labels, message, timestampMs: AT_MS }]);
+    const records = await recordsOf(format, { tenant: 'team-a', ...request });
+    expect(records).toHaveLength(1);
+    return Buffer.from(records[0]?.value ?? []);
+  }
+
+  test.each([
+    [EXPONENTIAL, '6', '[[1,"-2","-1","2"],[3,"-0.75","0.75","1"],[0,"0.75","1","2"],[0,"2","4","1"]]'],
+    [CUSTOM, '3', '[[3,"-Inf","1","2"],[0,"2.5","+Inf","1"]]'],
+  ])('is one record in json, written as the query API does', async (message, count, buckets) => {
+    expect(String(await valueOf(jsonFormat(), message))).toBe(
+      '{"labels":{"__name__":"wait"},"name":"wait","timestamp":"2026-03-01T12:00:00.250Z","value":"NaN",' +
+        `"histogram":{"count":"${count}","sum":"7.5","buckets":${buckets}}}`,
+    );
+  });
+
+  test('is one record in avro, which a reader whose schema lacks the field can read', async () => {
+    const value = (await valueOf(AVRO, CUSTOM)).subarray(5);
+    const buckets = [
+      { boundaries: 3, lower: -Infinity, upper: 1, count: 2 },
+      { boundaries: 0, lower: 2.5, upper: Infinity, count: 1 },
+    ];
+    expect(SAMPLE.fromBuffer(value)).toMatchObject({ value: NaN, histogram: { count: 3, sum: 7.5, buckets } });
+    const { fields } = JSON.parse(schema) as avro.schema.RecordType;
+    const reader = avro.Type.forSchema({ type: 'record', name: 'io.tandem.Sample', fields: fields.slice(0, 5) });
+    expect(reader.fromBuffer(value, reader.createResolver(SAMPLE))).toMatchObject({ name: 'wait', stale: false });
+  });
 });
 
 test.each(['v1', 'v2'] as const)(

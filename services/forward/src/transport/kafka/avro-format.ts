@@ -9,8 +9,9 @@ import { MissingSchemaError, type SchemaRegistry } from './schema-registry.ts';
 
 /** Confluent's framing: a zero, and the schema's ID in four bytes. */
 const FRAME_BYTES = 5;
-/** The frame, the time, the value and the flag, and the lengths of the name and the map. */
-const FIXED_BYTES = 48;
+/** The frame, the time, the value, the flag, a histogram's count and sum, and the lengths of the name and the lists. */
+const FIXED_BYTES = 80;
+const BUCKET_BYTES = 25;
 const ASK_EVERY_MS = 60_000;
 /** How long records wait for the registry to confirm an ID. */
 const PATIENCE_MS = 1000;
@@ -56,12 +57,12 @@ export function avroFormat(registry: Pick<SchemaRegistry, 'idOf'>): Format {
 function avroWriter(type: avro.Type, id: number): ValueWriter {
   let series: SeriesKey | undefined;
   let labels: Readonly<Record<string, string>> = {};
-  return (out, key, timestamp, { value, stale }) => {
+  return (out, key, timestamp, { value, stale, histogram }) => {
     if (key !== series) labels = JSON.parse(utf8.decode(key.json)) as typeof labels;
     series = key;
-    const sample = { name: labels['__name__'] ?? '', labels, timestamp, value, stale };
+    const sample = { name: labels['__name__'] ?? '', labels, timestamp, value, stale, histogram };
     // The name and the labels each take less than the key, even if decoding has put three bytes for an invalid one.
-    out.with(FIXED_BYTES + 6 * key.json.length, (buffer, at) => {
+    out.with(FIXED_BYTES + 6 * key.json.length + BUCKET_BYTES * (histogram?.buckets.length ?? 0), (buffer, at) => {
       buffer.writeUInt8(0, at);
       buffer.writeUInt32BE(id, at + 1);
       return type.encode(sample, buffer, at + FRAME_BYTES);

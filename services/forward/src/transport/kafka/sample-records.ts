@@ -1,5 +1,6 @@
 // What the formats with a record for each sample have in common: the key, the partition and the headers.
 import { type OutgoingRecord, partitionOf, type RecordHeaders } from '@tandem/log';
+import { type BoundedBucket, boundedBuckets, fromMessage } from '@tandem/prometheus/histogram';
 import {
   inflate,
   type ItemView,
@@ -22,8 +23,21 @@ export interface SeriesKey {
   readonly nameTo: number;
 }
 
+export interface RecordHistogram {
+  readonly count: number;
+  readonly sum: number;
+  readonly buckets: readonly BoundedBucket[];
+}
+
+export interface RecordSample {
+  /** It is NaN for a stale marker and for a native histogram. */
+  readonly value: number;
+  readonly stale: boolean;
+  readonly histogram: RecordHistogram | null;
+}
+
 /** Writes the value of a sample's record. The series is the same object for all its samples. */
-export type ValueWriter = (out: Slab, series: SeriesKey, timestampMs: number, sample: ItemView) => void;
+export type ValueWriter = (out: Slab, series: SeriesKey, timestampMs: number, sample: RecordSample) => void;
 
 /** Every sample repeats its labels, so a small request can make a huge number of bytes. */
 const MAX_BYTES = 32 * 1_048_576;
@@ -32,7 +46,6 @@ const FIRST_MS = Date.parse('0000-01-01T00:00:00.000Z');
 const LAST_MS = Date.parse('9999-12-31T23:59:59.999Z');
 const METRIC_LABEL = '__name__';
 
-/** The requests must have no native histograms. */
 export function sampleEncoder(writeValue: ValueWriter): Encoder {
   const out = new Slab();
   return ({ body, protocol }, address) => {
@@ -98,13 +111,21 @@ class RecordWriter implements SampleVisitor {
     if (this.#bytes > MAX_BYTES)
       this.unfit ??= new UnfitError('size', `the request makes more than ${MAX_BYTES} bytes of records`);
     if (this.unfit !== undefined) return;
-    this.#writeValue(this.#out, this.#series, timestampMs, item);
+    this.#writeValue(this.#out, this.#series, timestampMs, sampleOf(item));
     const key = this.#series.json;
     const value = this.#out.take();
     const headers = item.stale ? this.#staleHeaders : this.#address.headers;
     this.records.push({ topic: this.#address.topic, partition: this.#partition, key, value, headers });
     this.#bytes += key.length + value.length;
   }
+}
+
+/** A histogram whose buckets are invalid has only its count and its sum. */
+function sampleOf({ value, stale, histogram: message }: ItemView): RecordSample {
+  if (message === undefined || stale) return { value, stale, histogram: null };
+  const histogram = fromMessage(message);
+  const buckets = histogram.ok ? boundedBuckets(histogram.value) : [];
+  return { value: NaN, stale, histogram: { count: value, sum: message.sum, buckets } };
 }
 
 function isMetricLabel(data: Uint8Array, { nameFrom, nameTo }: Readonly<LabelSpan>): boolean {
