@@ -130,10 +130,9 @@ export class Intake {
     this.#others.collect(this.#options.metrics, this.#options.now());
   }
 
-  /** Updates the tenants and senders in the instance's report. */
+  /** Updates the senders in the instance's report. */
   collectReported(): void {
     const { metrics, now } = this.#options;
-    this.#newest.collectTenants(metrics.tenants, this.#steadyNow());
     this.#senders.collect(metrics.sampledSenders, now());
     this.#ahead.collect(metrics.sendersAhead, this.#steadyNow());
     this.#doubtful.collect(metrics.doubtfulNames, this.#steadyNow());

@@ -59,11 +59,6 @@ export const INGEST_METRICS = {
     help: 'Timestamp of the newest appended sample of each cluster seen in the last hour. An empty cluster stands for series without one.',
     labels: ['user', 'cluster'],
   }),
-  tenants: internalGauge({
-    name: 'tandem_ingest_tenants',
-    help: '1 for each tenant that has sent samples in the last hour.',
-    labels: ['user'],
-  }),
   sampledSenders: internalGauge({
     name: 'tandem_ingest_sampled_senders',
     help: 'A few series of each sender with their latest timestamps, from which doubled senders are found. The value is a priority.',

@@ -54,12 +54,6 @@ export class NewestSamples {
     }
   }
 
-  collectTenants(gauge: Instruments<typeof INGEST_METRICS>['tenants'], nowMs: number): void {
-    const recent = [...this.#byCluster.values()].filter(({ seenAtMs }) => nowMs - seenAtMs <= FORGET_AFTER_MS);
-    gauge.reset();
-    for (const user of new Set(recent.map(({ tenant }) => tenant))) gauge.set({ user }, 1);
-  }
-
   #update(seen: Newest): void {
     if (seen.timestampMs === -Infinity) return;
     const key = `${seen.tenant}/${seen.cluster}`;
