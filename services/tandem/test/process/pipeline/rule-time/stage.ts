@@ -331,8 +331,10 @@ export class Stage {
   /** Returns the series of a topic by their label values, which are joined by spaces. */
   async read(id: 'deduped' | 'rollups'): Promise<ReadonlyMap<string, Points>> {
     const all = new Map<string, Points>();
-    for await (const record of this.#records(id))
-      if (record.value !== null && isBody(record.headers)) addBody(all, record.value);
+    for await (const { headers, value } of this.#records(id)) {
+      // A late sample is only for the stores. Like a Prometheus without an out-of-order window, rules never see it.
+      if (value !== null && isBody(headers) && !(HEADER.outOfOrder in headers)) addBody(all, value);
+    }
     return all;
   }
 
