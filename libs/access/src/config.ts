@@ -31,7 +31,7 @@ export const webSection = section({
     .array(hostName)
     .optional()
     .describe(
-      'Further host names under which Tandem answers, against DNS rebinding. `*.example.org` stands for all names below. IP addresses, localhost, the machine’s name and the hosts of the listen address and the external URL always pass. So do samples, posted alerts, health checks and Prometheus’ scrapes. If unset, other names pass only with users or TLS. An empty list allows all names.',
+      'Further host names under which Tandem answers, against DNS rebinding. `*.example.org` stands for all names below. If unset, foreign names pass only with users or TLS. An empty list allows all. Senders and scrapes may use any.',
     ),
   allowed_origins: z
     .array(origin)
@@ -54,7 +54,7 @@ export const webSection = section({
     .array(z.string().min(1))
     .optional()
     .describe(
-      'Users of web.config_file who may only write samples, post alerts, and read /federate, /metrics and the health checks. If it is set, users in neither list may only read. If unset, they may send and read. The users of ingest.credentials need not be listed, and those with a tenant cannot read /metrics.',
+      'Users who may only write samples, post alerts, and read /federate and /metrics. If it is set, users in neither list may only read. If unset, they may send and read. Those of ingest.credentials need not be listed.',
     ),
   open_health_checks: z
     .boolean()
@@ -124,7 +124,7 @@ export const tenantKeys = {
     .array(credential)
     .default([])
     .describe(
-      'Credentials that may send samples and alerts and read /federate, with their tenants. One listed several times has all those tenants and defaults to the first. With any entry, every path but the health checks needs credentials. If the list is empty, tenant_header is trusted from any client.',
+      'Credentials that may send samples and alerts and read /federate, with their tenants. One listed several times has all those tenants and defaults to the first. Without any, tenant_header is trusted from every client.',
     ),
   tenant_header: z
     .string()

@@ -48,5 +48,6 @@ test.each([
 
 test('printed rules can be read again', () => {
   const parsed = parse('rules: [{ action: keepequal, target_label: a }, { target_label: 1.0, replacement: "${1}" }]');
-  expect(parsed.ok && parse(printConfig(schema, parsed.config))).toEqual(parsed);
+  if (!parsed.ok) throw new Error('the rules are refused');
+  expect(parse(printConfig(schema, parsed.config))).toEqual({ ...parsed, sourceOf: expect.any(Function) });
 });

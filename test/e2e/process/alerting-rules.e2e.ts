@@ -38,6 +38,7 @@ test('a rule file and a receiver are enough for a page', async () => {
     return (await (await fetch(`${tandem.url}/api/v2/alerts`)).text()).includes('Reporting');
   };
   await until(sendAndLook, { what: 'the alert', intervalMs: 500 });
-  await pager.untilTold({ alertname: 'Reporting', cluster: 'prod' });
+  await pager.untilTold({ alertname: 'Reporting' });
+  expect(pager.alerts[0]?.labels).toEqual({ alertname: 'Reporting', cluster: 'prod' });
   await tandem.stop();
 });

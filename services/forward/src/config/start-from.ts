@@ -8,7 +8,7 @@ export const startFrom = z
   })
   .optional()
   .describe(
-    'Where a new store begins in the log: oldest, now, an age such as 2h, or a time in RFC 3339. The default is oldest at the first start, and now for a store that is added later. It never moves a store that has begun.',
+    'Where a new store begins in the log: oldest, now, an age such as 2h, or a time in RFC 3339. The default is oldest at the first start, and now later. It never moves a known store.',
   );
 
 /** Returns the append time at which a new target begins, Unix ms, or `undefined` if the text is invalid. */

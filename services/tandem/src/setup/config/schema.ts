@@ -47,7 +47,7 @@ const storageSection = section({
       'Largest size of the embedded log. Near it, delivered samples are freed before their retention time, and writes are refused if only undelivered ones are left. By default the free space of the disk is the limit.',
     ),
   when_full: derived(z.enum(['refuse', 'drop-oldest']), 'drop-oldest').describe(
-    'What happens when a store’s backlog fills the embedded log. With `drop-oldest` that store loses its oldest samples, which are counted and reported, and rules and the other stores go on. With `refuse` senders get 503, so rules and all stores wait. Without the key, the only store of an installation without rules loses nothing, and senders get 503.',
+    'What happens when a store’s backlog fills the embedded log. With `drop-oldest` that store loses its oldest samples. With `refuse` senders get 503, which is the default if there are no rules and no other store.',
   ),
 });
 
