@@ -10,7 +10,7 @@ Run a drop-in Alertmanager replacement that clusters through the log.
   --config.file <file>            routes and receivers (default: alertmanager.yml)
   --storage.path <folder>         directory of the embedded log (default: data/)
   --data.retention <duration>     time to keep expired silences (default: 120h)
-  --web.listen-address <address>  address; unless named, only loopback without users (default: :9093)
+  --web.listen-address <address>  on loopback without users (default: :9093)
   --web.external-url <url>        URL for the links in notifications
   --web.config.file <file>        TLS, users and headers
   --cluster.label <name>          instances with the same log and label form a cluster
