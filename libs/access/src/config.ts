@@ -47,9 +47,7 @@ export const webSection = section({
   steering_users: z
     .array(z.string().min(1))
     .optional()
-    .describe(
-      'Users of web.config_file who may do everything. Nobody else may silence alerts, steer pairs or reload. It is required if there are several users, unless all are in ingest.credentials.',
-    ),
+    .describe('Users of web.config_file who may do everything. Nobody else may silence alerts, steer pairs or reload.'),
   sending_users: z
     .array(z.string().min(1))
     .optional()

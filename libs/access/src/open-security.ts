@@ -41,7 +41,7 @@ interface WebSource {
 /**
  * Like `openSecurity`, for a process that has a web configuration of its own, in which tenants need not have users.
  *
- * @throws {TandemError} if a file is invalid, there are roles and no users, or several users and no roles
+ * @throws {TandemError} if a file is invalid, or there are roles and no users
  */
 export async function openWebSecurity(
   source: WebSource,
@@ -53,21 +53,20 @@ export async function openWebSecurity(
   if (hasRoles(access) && web?.hasUsers !== true) {
     throw new TandemError('TANDEM_SERVER_WEB_CONFIG', `cannot use web.steering_users: ${lackOfUsers(source)}`);
   }
-  requireSteeringUsers(access, web?.users ?? []);
   return new AccessGuard({ access, web, routePrefix });
 }
 
-/** Of several users, one is probably a person who has to silence alerts, and only the operator knows which. */
-function requireSteeringUsers(access: AccessConfig, users: readonly string[]): void {
+/**
+ * Of several users, one is probably a person who has to silence alerts, and only the operator knows which. Users can be
+ * added while Tandem runs, so a refusal would come at some later restart, and stop samples and pages too.
+ */
+function steeringWarnings(access: AccessConfig, users: readonly string[]): readonly string[] {
   const candidates = usersWithoutRole(access, users);
-  if (hasRoles(access) || users.length < 2 || candidates.length === 0) return;
-  throw new TandemError(
-    'TANDEM_SERVER_WEB_CONFIG',
-    `cannot tell who may silence alerts and steer pairs: there are several users (${firstFew(candidates, 5)}), and ` +
-      'web.steering_users is not set. Add "web: { steering_users: [NAME] }" to tandem.yaml, or set ' +
-      'TANDEM_WEB_STEERING_USERS=NAME, or give "tandem alerts" the flag --tandem.web.steering-users=NAME. ' +
-      'The other users can still send and read',
-  );
+  if (hasRoles(access) || users.length < 2 || candidates.length === 0) return [];
+  return [
+    `none of the users (${firstFew(candidates, 5)}) may silence alerts or steer pairs. Name those who may in ` +
+      'tandem.yaml, as "web: { steering_users: [NAME] }", or give "tandem alerts" --tandem.web.steering-users=NAME',
+  ];
 }
 
 /** The implementation is imported only if there is a file. */
@@ -75,6 +74,7 @@ async function openWebFile(file: string, access: AccessConfig, host: SecurityHos
   const { WebFile: Opened } = await import('./guards/web-file.ts');
   return new Opened(file, host.logger.child({ component: 'web' }), {
     namedUsers: namedUsers(access),
+    warningsOf: (users) => steeringWarnings(access, users),
     compare: passwordThread(host.passwordWorker),
   });
 }

@@ -97,13 +97,13 @@ function requestOf(line: string, headers: RequestHead['headers']): RequestHead {
 describe('without web.steering_users', () => {
   const web = `web: { config_file: ${everyone} }`;
 
-  test('several users are refused with the missing line', async () => {
-    await expect(open(web)).rejects.toThrow('web: { steering_users: [NAME] }');
+  test('several users start, and are told the missing line', async () => {
+    expect((await open(web)).warnings).toEqual([expect.stringContaining('web: { steering_users: [NAME] }')]);
   });
 
-  test('several users are taken if all belong to tenants', async () => {
+  test('several users need no such line if all belong to tenants', async () => {
     const credentials = NAMES.map((username) => ({ username, tenant: 'a' }));
-    await expect(open(`${web}\ningest: ${JSON.stringify({ credentials })}`)).resolves.toBeDefined();
+    expect((await open(`${web}\ningest: ${JSON.stringify({ credentials })}`)).warnings).toEqual([]);
   });
 
   test('neither the only user nor a later one may silence, and both send and read', async () => {

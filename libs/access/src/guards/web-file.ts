@@ -23,6 +23,8 @@ interface WebFileOptions {
   readonly compare: ComparePassword;
   /** The users that other settings name, each with its key. */
   readonly namedUsers?: readonly (readonly [user: string, key: string])[];
+  /** Says what other settings lack for these users. */
+  readonly warningsOf?: (users: readonly string[]) => readonly string[];
 }
 
 /** A `web.yml` that has passed all checks. */
@@ -87,10 +89,6 @@ export class WebFile {
     return this.#basicAuth.hasUsers;
   }
 
-  get users(): readonly string[] {
-    return Object.keys(this.#config.users ?? {});
-  }
-
   /** What is valid but probably not meant. Each is also logged when it first appears. */
   get warnings(): readonly string[] {
     return this.#warnings;
@@ -150,7 +148,8 @@ export class WebFile {
     this.#certificates = certificates;
     this.#version++;
     const before = new Set(this.#warnings);
-    this.#warnings = [...new Set([...config.warnings, ...this.#missingUsers()])];
+    const ofUsers = this.#options.warningsOf?.(Object.keys(config.users ?? {})) ?? [];
+    this.#warnings = [...new Set([...config.warnings, ...this.#missingUsers(), ...ofUsers])];
     for (const problem of this.#warnings) {
       if (!before.has(problem)) this.#logger.warn({ problem }, 'the web configuration is probably not as meant');
     }

@@ -19,11 +19,12 @@ interface Group extends Pick<RuleGroup, 'file' | 'name' | 'passedOver'> {
 }
 
 const NO_DESTINATION = [
-  'its alerting rules would page nobody. Add one of these to tandem.yaml:',
+  'its alerting rules would page nobody. Add this to tandem.yaml:',
   '  alerts: { config_file: alertmanager.yml }  # Tandem notifies',
-  "  rollup: { alerting: { alertmanagers: [{ static_configs: [{ targets: ['alertmanager:9093'] }] }] } }",
-  '  rollup: { alerting: { own_service: true } }  # a separate "tandem alerts" on the same log notifies',
-  '  rollup: { alerting: { enabled: false } }  # only the recording rules run',
+  'or one of these under rollup, beside its rule_files:',
+  "  alerting: { alertmanagers: [{ static_configs: [{ targets: ['alertmanager:9093'] }] }] }",
+  '  alerting: { own_service: true }  # a separate "tandem alerts" on the same log notifies',
+  '  alerting: { enabled: false }  # only the recording rules run',
 ].join('\n');
 
 function hasDestination({ rollup: { alerting }, alerts }: AlertingConfig): boolean {

@@ -132,7 +132,7 @@ export const ERROR_CATALOGUE = {
   }),
   TANDEM_SERVER_WEB_CONFIG: entry('config', false, {
     meaning:
-      'The file in --web.config.file, or a certificate or key it refers to, is invalid or unreadable, or there are roles and it has no users, or it has several users and web.steering_users is not set.',
+      'The file in --web.config.file, or a certificate or key it refers to, is invalid or unreadable, or there are roles and it has no users.',
     remedy: 'Fix the reported problem. A running process keeps its previous web configuration.',
   }),
   TANDEM_STORAGE_PATH: entry('config', false, {

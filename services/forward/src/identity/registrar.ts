@@ -129,7 +129,10 @@ export class Registrar {
     if (isRemoved) {
       if (former.isRemoved) return;
       const unsentFrom = await this.#firstUnsent(group).catch(() => undefined);
-      logger.info({ target, group, unsentFrom }, 'store is no longer configured, and the log keeps no samples for it');
+      const message = 'store is no longer configured, and the log keeps no samples for it';
+      const remedy = 'if another entry took its place, send that what is missing with "tandem replay"';
+      if (unsentFrom === undefined) logger.info({ target, group }, message);
+      else logger.warn({ target, group, unsentFrom, remedy }, message);
     } else if (former.name !== target)
       logger.info({ target, was: former.name, group }, 'store renamed; it continues where it was');
     else if (former.isRemoved && startFrom !== '')

@@ -51,8 +51,11 @@ export class SendersAhead {
     }
   }
 
-  #isAhead({ tenant, cluster, seenAtMs, upAtMs }: Sender, nowMs: number): boolean {
+  /** Only a pair's samples that are on time are sure to be known under its cluster's name. */
+  #isAhead({ tenant, cluster, replica, seenAtMs, upAtMs }: Sender, nowMs: number): boolean {
     const sinceMs = nowMs - RECENT_MS;
-    return upAtMs > sinceMs || (seenAtMs > sinceMs && this.#onTime.seenAtMs(tenant, cluster) <= sinceMs);
+    return (
+      upAtMs > sinceMs || (replica !== '' && seenAtMs > sinceMs && this.#onTime.seenAtMs(tenant, cluster) <= sinceMs)
+    );
   }
 }

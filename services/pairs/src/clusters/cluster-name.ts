@@ -1,4 +1,5 @@
 import { CommandExit } from '@tandem/admin/command-exit';
+import { partsOfName } from '@tandem/prometheus/series';
 
 export interface ClusterName {
   readonly tenant: string;
@@ -29,11 +30,9 @@ function unknownCluster(known: readonly ClusterName[], { tenant, cluster }: Clus
   const others = new Set(known.filter((name) => name.cluster === cluster).map((name) => name.tenant));
   const message = `cannot find cluster ${quote(cluster)}${tenant === undefined ? '' : ` of tenant ${quote(tenant)}`}`;
   if (others.size > 0) return `${message}: it belongs to tenant ${list(others)}`;
-  const candidates = known.filter((name) => tenant === undefined || name.tenant === tenant);
-  const suggestion = nearest(
-    cluster,
-    candidates.map((name) => name.cluster),
-  );
+  const candidates = known.flatMap((name) => (tenant === undefined || name.tenant === tenant ? [name.cluster] : []));
+  // The page for a pair of the Prometheus Operator has only a part of its name in the label `cluster`.
+  const suggestion = candidates.find((name) => partsOfName(name)?.site === cluster) ?? nearest(cluster, candidates);
   return suggestion === undefined
     ? `${message}: see "tandem ha list"`
     : `${message}: did you mean ${quote(suggestion)}?`;
