@@ -32,7 +32,14 @@ interface Store extends Peer {
 
 /** Its series are unusual in ways that Prometheus accepts. */
 class Exporter extends LoopbackServer {
+  readonly #cache: string;
   #scrapes = 0;
+
+  /** @param cache begins the values of its own label `cluster` */
+  constructor(cache: string) {
+    super();
+    this.#cache = cache;
+  }
 
   protected handle(_request: IncomingMessage, response: ServerResponse): undefined {
     const count = ++this.#scrapes;
@@ -45,7 +52,7 @@ class Exporter extends LoopbackServer {
       `wait_seconds_count ${2 * count}`,
       `queries_total{text="${'x'.repeat(6000)}"} ${count}`,
       `pod_labels{${manyLabels.join(',')}} 1`,
-      ...Array.from({ length: 120 }, (_, index) => `cache_up{cluster="cache-${index}"} 1`),
+      ...Array.from({ length: 120 }, (_, index) => `cache_up{cluster="${this.#cache}-${index}"} 1`),
     ];
     serveMetrics(response, `${lines.join('\n')}\n`);
   }
@@ -132,7 +139,9 @@ describeWith('with nothing but the URL of a store', () => {
     const [direct, through] = await Promise.all([kept(kind.launch()), kept(kind.launch())]);
     const config = `forward: { targets: [{ url: "${through.url}${WRITE_PATH}" }] }`;
     const tandem = await kept(launchTandem({ command: 'up', config }));
-    const target = await kept(new Exporter().start());
+    const target = await kept(new Exporter('cache').start());
+    // Under a name that eu and us share, the replica that is elected for us need not be the one that writes directly.
+    const inEurope = await kept(new Exporter('eu-cache').start());
     const urls = [direct.url, tandem.url];
     const ofOperator = (cluster: string, replica: number): Scraper['labels'] => ({
       cluster,
@@ -144,7 +153,7 @@ describeWith('with nothing but the URL of a store', () => {
       { job: 'pair', target, urls, labels: { cluster: 'prod', __replica__: 'a' }, isVersion2: kind.takesVersion2 },
       { job: 'us', target, urls, labels: ofOperator('us', 0) },
       // The first replica of this Kubernetes cluster is down, while the one of the same name in us is elected.
-      { job: 'eu', target, urls, labels: ofOperator('eu', 1) },
+      { job: 'eu', target: inEurope, urls, labels: ofOperator('eu', 1) },
     ];
     await Promise.all(scrapers.map(launchScraper));
     await untilScraped(through, 'us', 0);
