@@ -100,7 +100,7 @@ receivers: [{ name: team, webhook_configs: [{ url: '${receiverUrl}/webhook' }] }
 `;
   const config = `${backend.config}
 web: { enable_lifecycle: true, config_file: web.yml, steering_users: [${ADMIN}], open_metrics: true }
-ingest: { credentials: [{ bearer_token_file: token, any_tenant: true }] }
+ingest: { max_future: 10m, credentials: [{ bearer_token_file: token, any_tenant: true }] }
 dedup:
   update_timeout: 1s
   update_timeout_jitter: 0s
