@@ -87,7 +87,8 @@ export {
   unpairedKey,
 } from './keys.ts';
 export { MERGE_REASONS, type MergeReason } from './headers/merge-reasons.ts';
-export { header, type Header, HEADER_GROUPS, type HeaderGroup } from './headers/table.ts';
+export { header, type Header, type HeaderGroup } from './headers/header.ts';
+export { HEADER_GROUPS } from './headers/table.ts';
 export { COUNT, type DifferingTarget, FLAG, type HeaderType, MAX_DOWN_TARGETS, TEXT, TIME } from './headers/types.ts';
 export { HEADER, headersOf, readHeader } from './headers/values.ts';
 export {

@@ -21,8 +21,7 @@ export function topicsPage(): Page {
     '## Other records\n',
     ...settings.flatMap(({ name }) => othersOf(name as TopicId)),
     '## Headers\n',
-    'Times are Unix milliseconds. A record of an earlier release can lack a header, and readers ignore those that they do\n' +
-      'not know. [The source of these tables](../../libs/records/src/headers/table.ts) says since when each is written.\n',
+    'Times are Unix milliseconds.\n',
     ...Object.values<HeaderGroup>({ ...HEADER_GROUPS, progress }).flatMap(headersIn),
   ]);
 }
@@ -44,16 +43,6 @@ function othersOf(topic: TopicId): readonly string[] {
 }
 
 function headersIn({ on, writers, headers }: HeaderGroup): readonly string[] {
-  const rows = Object.values(headers).map(({ name, type, readers, meaning }) => [
-    code(name),
-    type.name,
-    [...new Set(readers.map(nameOf))].join(', ') || 'none',
-    meaning,
-  ]);
-  return [`### ${on}\n`, `Written by: ${writers.join(', ')}.\n`, table(['header', 'type', 'read by', 'meaning'], rows)];
-}
-
-/** A reader is a service, or the commit or version of a release. */
-function nameOf(reader: string): string {
-  return /\d/u.test(reader) ? 'earlier releases' : reader;
+  const rows = Object.values(headers).map(({ name, type, meaning }) => [code(name), type.name, meaning]);
+  return [`### ${on}\n`, `Written by: ${writers.join(', ')}.\n`, table(['header', 'type', 'meaning'], rows)];
 }

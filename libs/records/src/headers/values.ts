@@ -1,6 +1,7 @@
 import type { RecordHeaders } from '@tandem/log';
 
-import { type Header, HEADER_GROUPS, type HeaderGroup } from './table.ts';
+import type { Header, HeaderGroup } from './header.ts';
+import { HEADER_GROUPS } from './table.ts';
 import type { HeaderType } from './types.ts';
 
 type Groups = typeof HEADER_GROUPS;

@@ -78,19 +78,21 @@ const OFFSET_AND_TIME: HeaderType<WentBack> = {
 
 /** By the field of the checkpoint. `npm run generate` puts them into the reference. */
 export const CHECKPOINT_HEADERS = {
-  snapshotsMs: header('alerts', TIMES_AS_JSON, '5a7df2f6', ['rollup']).means(
-    'The time of each group’s last snapshots, in JSON.',
-  ),
-  addedMs: header('added-groups', TIMES_AS_QUERY, '5a7df2f6', ['rollup']).means(
-    'When each group without a result was added, as a URL query.',
-  ),
-  silentTenants: header('silent-tenants', SILENT_TENANTS, '5a7df2f6', ['rollup']).means(
+  snapshotsMs: header('alerts', TIMES_AS_JSON, 'The time of each group’s last snapshots, in JSON.'),
+  addedMs: header('added-groups', TIMES_AS_QUERY, 'When each group without a result was added, as a URL query.'),
+  silentTenants: header(
+    'silent-tenants',
+    SILENT_TENANTS,
     'The silent tenants whose rules still run, as `name:first:last,…`.',
   ),
-  begunMs: header('begun', KEYS_BY_TIME, '7b0213ac', ['rollup']).means(
+  begunMs: header(
+    'begun',
+    KEYS_BY_TIME,
     'The first tick of rules and long windows, as `time:keys,…`. The time 0 stands for always.',
   ),
-  wentBack: header('went-back', OFFSET_AND_TIME, '7b0213ac', ['rollup']).means(
+  wentBack: header(
+    'went-back',
+    OFFSET_AND_TIME,
     '`offset:time`. The records before that offset do not count for any later time.',
   ),
 };
