@@ -1,4 +1,4 @@
-import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from '@prometheus-io/client';
 
 import {
   type CounterDefinition,
@@ -175,7 +175,7 @@ class PromMetrics implements Metrics {
     collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: LOOP_SAMPLE_MS });
     // Node.js reports the time between two samples, of which only the excess is a delay.
     for (const name of LOOP_DELAYS) {
-      const delay = this.#registry.getSingleMetric(name) as Gauge;
+      const delay = this.#registry.getSingleMetric(name) as Gauge<string>;
       const set = delay.set.bind(delay);
       Object.assign(delay, {
         set: (labels: Record<string, string>, seconds: number) =>

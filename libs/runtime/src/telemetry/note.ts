@@ -1,12 +1,12 @@
-import type { Gauge } from 'prom-client';
+import type { Gauge } from '@prometheus-io/client';
 
 /** One series of an internal gauge, whose labels hold text that changes. A new text replaces the old one. */
 export class Note<Label extends string> {
-  readonly #gauge: Gauge<Label>;
+  readonly #gauge: Gauge<string>;
   #labels: Record<Label, string> | undefined;
 
   constructor(gauge: Gauge<Label>) {
-    this.#gauge = gauge;
+    this.#gauge = gauge as Gauge<string>;
   }
 
   set(labels: Record<Label, string>, value = 1): void {

@@ -153,15 +153,17 @@ export class Site {
   }
 
   async dropped(reason: string): Promise<number | undefined> {
-    return (await this.#metrics.dropped.get()).values.find(({ labels }) => labels.reason === reason)?.value;
+    return (await this.#metrics.dropped.get()).values.find(
+      ({ labels }) => 'reason' in labels && labels.reason === reason,
+    )?.value;
   }
 
   /** Returns why metrics are sent raw, by their names, as `doctor` learns it. */
   async misfits(): Promise<Record<string, unknown>> {
     for (const { forwarder } of this.#instances) forwarder.collect();
     const gauges = await Promise.all(this.#instances.map(({ rawMetrics }) => rawMetrics.get()));
-    const values = gauges.flatMap((gauge) => gauge.values);
-    return Object.fromEntries(values.map(({ labels }) => [String(labels.metric), labels.reason]));
+    const values: { labels: Record<string, unknown> }[] = gauges.flatMap((gauge) => gauge.values);
+    return Object.fromEntries(values.map(({ labels }) => [String(labels['metric']), labels['reason']]));
   }
 
   /** Lists the forms that a query has found a metric in, in their order. */

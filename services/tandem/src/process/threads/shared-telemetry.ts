@@ -121,7 +121,7 @@ export class BorrowedMetrics implements Pick<Metrics, 'instruments' | 'beforeRea
     if (type === 'histogram') throw new TypeError(`cannot share metric "${name}": it is a histogram`);
     if (!this.#defined.has(name)) this.#bridge.tell('define', definition);
     this.#defined.add(name);
-    // As in prom-client, a metric without labels takes its number first.
+    // As in `@prometheus-io/client`, a metric without labels takes its number first.
     const changing =
       (apply: (change: Change, number: number) => unknown) =>
       (labels: Labels | number = {}, number = 1): void => {
