@@ -147,7 +147,6 @@ export {
   isSettings,
   isProvisional,
   isSubquerySteps,
-  RECORD_VERSION,
   SETTINGS_KIND,
   PROVISIONAL_KIND,
   SUBQUERY_KIND,

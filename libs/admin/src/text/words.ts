@@ -6,9 +6,7 @@ export function counted(count: number, noun: string): string {
 export function unreadableNote(topic: string, count: number): readonly string[] {
   if (count === 0) return [];
   const records = counted(count, 'record');
-  return [
-    `${records} of ${topic} cannot be read and ${count === 1 ? 'is' : 'are'} skipped: this version of Tandem may be too old`,
-  ];
+  return [`${records} of ${topic} cannot be read and ${count === 1 ? 'is' : 'are'} skipped`];
 }
 
 /** Escapes control and invisible characters, because names come from untrusted senders. */

@@ -2,14 +2,6 @@ import type { RecordHeaders } from '@tandem/log';
 
 import { HEADER } from './values.ts';
 
-/** Format version of every record's headers and value schema. */
-export const RECORD_VERSION = 1;
-
-/** Readers accept their own version and the two adjacent ones. */
-export function isReadableVersion(version: number): boolean {
-  return Math.abs(version - RECORD_VERSION) <= 1;
-}
-
 /** Marks an operator command in `samples`. */
 export const COMMAND_KIND = 'command';
 

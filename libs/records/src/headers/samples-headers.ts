@@ -1,16 +1,12 @@
 import type { RecordHeaders } from '@tandem/log';
 
 import { HeaderReader, type HeaderResult } from './header-reader.ts';
-import { isReadableVersion, RECORD_VERSION } from './kinds.ts';
 import { HEADER, type HeaderKey, headersOf, type HeaderValues, type KeyIn, keysIn } from './values.ts';
 
 /** Remote-write version: `1.0` is `prometheus.WriteRequest`, `2.0` is `io.prometheus.write.v2.Request`. */
 export type BodyProtocol = '1.0' | '2.0';
 
-/**
- * A writer adds this to the header `protocol` if the value is compact. An older build would ignore a new header, but it
- * rejects an unknown protocol, so it never sends a compact value to a store.
- */
+/** A writer adds this to the header `protocol` if the value is compact. */
 const COMPACT_SUFFIX = '+compact';
 
 /** Identifies a member of an HA pair. Neither name is empty. */
@@ -100,7 +96,6 @@ export function decodeDedupedHeaders(headers: RecordHeaders): HeaderResult<Dedup
 
 function encodeBody(headers: BodyHeaders): Record<string, string> {
   const encoded: Record<string, string> = {
-    [HEADER.version]: String(RECORD_VERSION),
     [HEADER.tenant]: headers.tenant,
     [HEADER.protocol]: headers.encoding === undefined ? headers.protocol : headers.protocol + COMPACT_SUFFIX,
     [HEADER.samples]: String(headers.samples),
@@ -121,7 +116,6 @@ function encodeBody(headers: BodyHeaders): Record<string, string> {
 }
 
 function readBody(reader: HeaderReader, into: Writable<BodyHeaders>, optional: readonly HeaderKey[]): void {
-  readVersion(reader);
   const pair = readPair(reader);
   const shard = reader.optional('shard');
   into.samples = reader.required('samples', 0);
@@ -136,13 +130,6 @@ function readBody(reader: HeaderReader, into: Writable<BodyHeaders>, optional: r
   for (const key of optional) {
     const value = reader.optional(key);
     if (value !== undefined) (into as Record<string, unknown>)[key] = value;
-  }
-}
-
-function readVersion(reader: HeaderReader): void {
-  const version = reader.required('version', 0);
-  if (!isReadableVersion(version)) {
-    reader.fail('version', `version ${version} is too far from ${RECORD_VERSION}, the version of this reader`);
   }
 }
 

@@ -6,11 +6,10 @@ import { FORWARD_GROUPS } from './groups/forward.ts';
 import { ROLLUP_GROUPS } from './groups/rollup.ts';
 import { SAMPLES_GROUPS } from './groups/samples.ts';
 import { group, header } from './header.ts';
-import { integerFrom, TEXT } from './types.ts';
+import { TEXT } from './types.ts';
 
 export const HEADER_GROUPS = {
   common: group('Any record', ['all'], {
-    version: header('version', integerFrom(Number.MIN_SAFE_INTEGER), 'The version of the record’s format.'),
     kind: header('kind', TEXT, 'What the value is, unless it is the usual value of its topic.'),
   }),
   ...SAMPLES_GROUPS,

@@ -1,6 +1,5 @@
 import type { RecordHeaders } from '@tandem/log';
 
-import { RECORD_VERSION } from './kinds.ts';
 import { HEADER, readHeader } from './values.ts';
 
 const WATERMARK_KIND = 'watermark';
@@ -12,11 +11,7 @@ export function isWatermark(headers: RecordHeaders): boolean {
 
 /** Returns the headers of a watermark record, which has neither key nor value. */
 export function encodeWatermark(watermarkMs: number): RecordHeaders {
-  return {
-    [HEADER.version]: String(RECORD_VERSION),
-    [HEADER.kind]: WATERMARK_KIND,
-    [HEADER.watermarkMs]: String(watermarkMs),
-  };
+  return { [HEADER.kind]: WATERMARK_KIND, [HEADER.watermarkMs]: String(watermarkMs) };
 }
 
 /** An operator has `retired` a cluster, or dedup has found that its name has `noSender` with a replica label. */
@@ -30,7 +25,6 @@ export function encodeClusterEnd(watermarkMs: number, clusterId: string, end: Cl
 /** Returns the headers with which dedup says that its input before a log time is gone. They repeat any watermark. */
 export function encodeLoss(watermarkMs: number, untilMs: number): RecordHeaders {
   return {
-    [HEADER.version]: String(RECORD_VERSION),
     [HEADER.kind]: WATERMARK_KIND,
     ...(watermarkMs > -Infinity && { [HEADER.watermarkMs]: String(watermarkMs) }),
     [HEADER.lostUntilMs]: String(Math.ceil(untilMs)),

@@ -64,18 +64,10 @@ describe('the outline of a decision', () => {
     expect(decoded).toEqual({ ok: true, value: OUTLINE });
   });
 
-  it('is decoded from a newer version with extra fields', () => {
-    const { value, headers } = notificationDecisionRecord.encode(DECISION);
-    const later = new Uint8Array([...value, 1, 2, 3]);
-    later.set([1, 2, 3, 4, 5, 6, 7, 8], 2);
-    const decoded = decodeDecisionOutline({ value: later, headers: { ...headers, version: '2' } });
-    expect(decoded).toMatchObject({ ok: true, value: OUTLINE });
-  });
-
   it('fails to decode if the record is invalid', () => {
     const { value, headers } = notificationDecisionRecord.encode(DECISION);
     expect(decodeDecisionOutline({ value: value.subarray(0, 40), headers })).toMatchObject({ ok: false });
-    expect(decodeDecisionOutline({ value, headers: {} })).toMatchObject({ ok: false });
+    expect(decodeDecisionOutline({ value: value.with(2, 0), headers })).toMatchObject({ ok: false });
     expect(decodeDecisionOutline({ value: null, headers })).toMatchObject({ ok: false });
   });
 });

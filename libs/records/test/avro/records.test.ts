@@ -1,13 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import {
-  AvroRecord,
-  type Cluster,
-  clusterRecord,
-  type Election,
-  electionRecord,
-  rejectRecord,
-} from '../../src/index.ts';
+import { type Cluster, clusterRecord, type Election, electionRecord, rejectRecord } from '../../src/index.ts';
 
 const ELECTION: Election = {
   tenant: 'anonymous',
@@ -91,15 +84,13 @@ describe('Avro records', () => {
     ]);
     expect(Buffer.from(value).subarray(0, 2).toString('hex')).toBe('c301');
     expect(Buffer.from(value).subarray(10).toString('hex')).toBe(body.toString('hex'));
-    expect(headers).toEqual({ version: '1' });
+    expect(headers).toEqual({});
   });
 
   test.each([
-    ['no value', { value: null, headers: { version: '1' } }, 'it has no value'],
-    ['another version', { value: Buffer.alloc(20), headers: { version: '7' } }, 'version 7 is too far from 1'],
-    ['no version', { value: Buffer.alloc(20), headers: {} }, 'version NaN is too far'],
-    ['other bytes', { value: Buffer.alloc(20), headers: { version: '1' } }, 'it is not in single-object encoding'],
-    ['too few bytes', { value: Buffer.from('c301', 'hex'), headers: { version: '1' } }, 'single-object'],
+    ['no value', { value: null, headers: {} }, 'it has no value'],
+    ['other bytes', { value: Buffer.alloc(20), headers: {} }, 'it is not in single-object encoding'],
+    ['too few bytes', { value: Buffer.from('c301', 'hex'), headers: {} }, 'single-object'],
     ['another schema', clusterRecord.encode(VACANT), 'is not known'],
   ])('report a specific problem for %s', (_what, record, problem) => {
     const decoded = electionRecord.decode(record);
@@ -112,33 +103,6 @@ describe('Avro records', () => {
     for (let length = 0; length < value.length; length++) {
       expect(electionRecord.decode({ value: value.subarray(0, length), headers })).toMatchObject({ ok: false });
     }
-  });
-});
-
-describe('evolution', () => {
-  interface Person {
-    readonly name: string;
-  }
-  const schema = { type: 'record', name: 'Person', fields: [{ name: 'name', type: 'string' }] };
-  const appended = { ...schema, fields: [...schema.fields, { name: 'age', type: ['null', 'int'], default: null }] };
-  const now = new AvroRecord<Person>({ schema, fingerprint: '00000000000000a1' });
-  const next = new AvroRecord<Person & { readonly age: number | null }>({
-    schema: appended,
-    fingerprint: '00000000000000a2',
-    previous: [{ schema, fingerprint: '00000000000000a1' }],
-  });
-
-  test('reads the previous version with defaults for new fields', () => {
-    expect(next.decode(now.encode({ name: 'x' }))).toEqual({ ok: true, value: { name: 'x', age: null } });
-  });
-
-  test('reads the next version and ignores new fields', () => {
-    const record = { ...next.encode({ name: 'x', age: 7 }), headers: { version: '2' } };
-    expect(now.decode(record)).toEqual({ ok: true, value: { name: 'x' } });
-  });
-
-  test('an unknown schema that claims our version is refused', () => {
-    expect(now.decode(next.encode({ name: 'x', age: 7 }))).toMatchObject({ ok: false });
   });
 });
 

@@ -47,7 +47,6 @@ describe('headers of samples', () => {
 
   test('header names and formats are stable', () => {
     expect(encodeSamplesHeaders(HEADERS)).toEqual({
-      version: '1',
       tenant: 'anonymous',
       cluster: 'eu-1',
       replica: 'a',
@@ -70,25 +69,19 @@ describe('headers of samples', () => {
     expect(decodeSamplesHeaders(encoded).ok).toBe(true);
   });
 
-  test('a compact value is named in the protocol, which older builds do not accept', () => {
+  test('a compact value is named in the protocol', () => {
     const headers = { ...HEADERS, protocol: '2.0', encoding: 'compact', snappyBytes: 900 } as const;
     const encoded = encodeSamplesHeaders(headers);
     expect([encoded['protocol'], bodyProtocolOf(encoded)]).toEqual(['2.0+compact', '2.0']);
     expect(decodeSamplesHeaders(encoded)).toEqual({ ok: true, headers });
   });
 
-  test('adjacent versions are read and unknown headers ignored', () => {
-    const encoded = encodeSamplesHeaders(HEADERS);
-    expect(decodeSamplesHeaders({ ...encoded, version: '2', 'new-thing': 'x' })).toEqual({
-      ok: true,
-      headers: HEADERS,
-    });
-    expect(decodeSamplesHeaders({ ...encoded, version: '0' }).ok).toBe(true);
+  test('unknown headers are ignored', () => {
+    const encoded = { ...encodeSamplesHeaders(HEADERS), version: '1', 'new-thing': 'x' };
+    expect(decodeSamplesHeaders(encoded)).toEqual({ ok: true, headers: HEADERS });
   });
 
   test.each([
-    ['version', '3', 'version 3 is too far from 1'],
-    ['version', '', 'it is missing'],
     ['tenant', '', 'it is missing'],
     ['cluster', '', 'a replica without a cluster'],
     ['replica', '', 'a cluster without a replica'],
@@ -112,7 +105,7 @@ describe('headers of samples', () => {
   });
 
   test('headers are not read from the prototype', () => {
-    expect(decodeSamplesHeaders({})).toMatchObject({ ok: false, header: 'version' });
+    expect(decodeSamplesHeaders({})).toMatchObject({ ok: false, header: 'samples' });
   });
 });
 

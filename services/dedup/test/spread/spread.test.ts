@@ -232,10 +232,8 @@ describe('edge cases', () => {
   test('unreadable barriers and heartbeats are rejected and processing continues', async () => {
     const harness = await startHarness();
     const bad = { timestampMs: T0, key: shardKey('t', 'c', 0), value: Buffer.from('bad') };
-    harness.storage.append(TOPICS.samples, partitionOfShard(0), [
-      { ...bad, headers: { [HEADER.version]: '1', [HEADER.kind]: 'barrier' } },
-    ]);
-    harness.storage.append(TOPICS.heartbeats, 0, [{ ...bad, headers: { [HEADER.version]: '1' } }]);
+    harness.storage.append(TOPICS.samples, partitionOfShard(0), [{ ...bad, headers: { [HEADER.kind]: 'barrier' } }]);
+    harness.storage.append(TOPICS.heartbeats, 0, [{ ...bad, headers: {} }]);
     harness.heartbeat({ at: 1, replica: 'a', shards: 1000 });
     await run(harness, 5, 10, ['a']);
     const rejects = Array.from({ length: PARTITIONS }, (_, p) => harness.storage.records(TOPICS.rejects, p)).flat();

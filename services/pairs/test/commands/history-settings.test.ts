@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Report } from '@tandem/admin/terminal/output';
 import { printed, type WithJson } from '@tandem/admin/test/printed';
-import { clusterIdOf, HEADER } from '@tandem/records';
+import { clusterIdOf } from '@tandem/records';
 
 import { clusterHistory as clusterHistoryAnswer } from '../../src/commands/history.ts';
 import type { HistoryQuery } from '../../src/history/history.ts';
@@ -140,15 +140,13 @@ describe('settings changes in tandem ha history', () => {
 
   it('reports settings from a newer version and counts unreadable records', async () => {
     const newer = settingsOutput('{"new":1}', { outcome: 'applied', sourcePartition: 0, fromOffset: 9 });
-    await stage.at(0, first, newer, applied, { ...applied, headers: { ...applied.headers, [HEADER.version]: '99' } });
+    await stage.at(0, first, newer, applied, { ...applied, value: Buffer.from('no Avro') });
     const { text, notes } = await history();
     expect(JSON.parse(text)).toMatchObject([
       {},
       { changes: [], problem: expect.stringContaining('cannot be applied') },
       { changes: [{ from: '30s', to: '10s' }] },
     ]);
-    expect(notes).toContain(
-      '1 record of tandem.commands cannot be read and is skipped: this version of Tandem may be too old',
-    );
+    expect(notes).toContain('1 record of tandem.commands cannot be read and is skipped');
   });
 });

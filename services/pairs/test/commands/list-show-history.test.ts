@@ -4,7 +4,7 @@ import { printed, type WithJson } from '@tandem/admin/test/printed';
 import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { clusterKey, forgottenKey, forgottenRecord, HEADER } from '@tandem/records';
+import { clusterKey, forgottenKey, forgottenRecord } from '@tandem/records';
 
 import { clusterHistory } from '../../src/commands/history.ts';
 import { listClusters, type ListQuery } from '../../src/commands/list.ts';
@@ -37,8 +37,7 @@ const history = (cluster: string, over: Partial<WithJson<HistoryQuery>> = {}): P
   });
 const parsed = ({ text }: Report): unknown => JSON.parse(text);
 
-/** Marks a record as written by a much newer version. */
-const fromTheFuture = (record: OutgoingRecord): OutgoingRecord => ({ ...record, headers: { [HEADER.version]: '99' } });
+const unreadable = (record: OutgoingRecord): OutgoingRecord => ({ ...record, value: Buffer.from('no Avro') });
 
 /** Elections 1 to `count` of t/prod, a minute apart. */
 const elections = (count: number): OutgoingRecord[] =>
@@ -124,16 +123,10 @@ describe('tandem ha list', () => {
   });
 
   it('omits and counts a cluster whose newest record is unreadable', async () => {
-    await log.append([
-      clusterOutput(),
-      fromTheFuture(clusterOutput({ epoch: 2 })),
-      clusterOutput({ cluster: 'other' }),
-    ]);
+    await log.append([clusterOutput(), unreadable(clusterOutput({ epoch: 2 })), clusterOutput({ cluster: 'other' })]);
     const { text, notes } = await list({ json: true });
     expect(JSON.parse(text)).toMatchObject([{ cluster: 'other' }]);
-    expect(notes).toEqual([
-      '1 record of tandem.clusters cannot be read and is skipped: this version of Tandem may be too old',
-    ]);
+    expect(notes).toEqual(['1 record of tandem.clusters cannot be read and is skipped']);
   });
 
   it('escapes terminal control characters in names', async () => {
@@ -360,7 +353,7 @@ describe('tandem ha history', () => {
 
   it('does not read records appended before --since', async () => {
     await log.append([clusterOutput(), ...elections(3)]);
-    const unread = fromTheFuture(electionOutput());
+    const unread = unreadable(electionOutput());
     await log.append([unread]);
     const report = await history('prod', { sinceMs: MINUTE, nowMs: T0 + 60 * MINUTE });
     expect(report).toEqual({ text: '', notes: ['no elections'] });
@@ -383,12 +376,10 @@ describe('tandem ha history', () => {
 
   it('skips and counts unreadable records', async () => {
     const broken = { topic: TOPICS.elections, partition: 1, key: null, value: Buffer.from('no Avro') };
-    await log.append([...elections(2), fromTheFuture(electionOutput({ epoch: 3 })), broken]);
+    await log.append([...elections(2), unreadable(electionOutput({ epoch: 3 })), broken]);
     const { text, notes } = await history('prod', { json: true });
     expect(JSON.parse(text)).toHaveLength(2);
-    expect(notes).toEqual([
-      '2 records of tandem.elections cannot be read and are skipped: this version of Tandem may be too old',
-    ]);
+    expect(notes).toEqual(['2 records of tandem.elections cannot be read and are skipped']);
   });
 
   it('distinguishes a cluster without elections from an unknown cluster', async () => {

@@ -3,7 +3,7 @@
 import { Buffer } from 'node:buffer';
 
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
-import { HEADER, RECORD_VERSION } from '@tandem/records';
+import { HEADER } from '@tandem/records';
 import { compress, decompress } from '@tandem/remote-write';
 import { ByteReader, ByteWriter, type PartSeries, readSeries, type Span, writeSeries } from '@tandem/rules/parts';
 
@@ -43,7 +43,7 @@ export function* encodePart(address: PartAddress, part: Iterable<PartSeries>): G
   let tenant = '';
   let number = 0;
   function* flush(): Generator<OutgoingRecord, void, void> {
-    const headers = { [HEADER.version]: String(RECORD_VERSION), [HEADER.tenant]: tenant };
+    const headers = { [HEADER.tenant]: tenant };
     for (let at = 0; at < writer.length; at += RECORD_BYTES) {
       const value = compress(writer.written.subarray(at, at + RECORD_BYTES));
       yield { ...partTombstone(address, number++), value, headers };

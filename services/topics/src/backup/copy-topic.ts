@@ -1,11 +1,11 @@
 import { type Log, LogError, type LogRecord, type OutgoingRecord, type RecordReader } from '@tandem/log';
-import { HEADER, RECORD_VERSION } from '@tandem/records';
+import { HEADER } from '@tandem/records';
 
 /** A record of this kind stands for one that damage has removed, so that those after it keep their offsets. */
 const LOST = {
   key: null,
   value: new Uint8Array(),
-  headers: { [HEADER.kind]: 'lost', [HEADER.version]: String(RECORD_VERSION) },
+  headers: { [HEADER.kind]: 'lost' },
 };
 const MAX_APPEND_RECORDS = 10_000;
 
