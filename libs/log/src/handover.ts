@@ -3,7 +3,7 @@ import { type GroupMember, partitionKey, type TopicPartition } from './assignmen
 
 /** What a member says about itself when it joins. */
 export interface MemberStanding {
-  /** A `cold` member takes a partition at once, as earlier releases do. A `leaving` one gets no further partition. */
+  /** A `cold` member takes a partition at once, because it builds no state. A `leaving` one gets no further partition. */
   readonly role: 'cold' | 'warming' | 'leaving';
   /** The partitions that it does not hold but has state for, because it warms them up or was cut off from them. */
   readonly expected: readonly TopicPartition[];

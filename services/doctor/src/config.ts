@@ -18,6 +18,7 @@ interface OwnKeys {
   readonly stream: {
     readonly driver: 'embedded' | 'kafka';
     readonly partitions: number;
+    readonly encoding?: 'snappy' | 'compact';
     readonly keep_backlog?: boolean;
     readonly samples_retention_size?: number | undefined;
     readonly kafka: KafkaAccess & { readonly client_rack?: string | undefined };

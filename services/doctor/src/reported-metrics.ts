@@ -11,8 +11,6 @@ export const REPORTED = [
   'tandem_ingest_doubtful_names',
   'tandem_ingest_senders_ahead',
   'tandem_ingest_record_bytes_total',
-  'tandem_stream_writes_compact',
-  'tandem_stream_compact_held_back',
   'tandem_dedup_received_samples_total',
   'tandem_dedup_emitted_samples_total',
   'tandem_dedup_dropped_samples_total',

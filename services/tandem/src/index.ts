@@ -8,7 +8,6 @@ export { commandPath, commandTree } from '@tandem/admin/command/tandem-command';
 export { AUDIT_METRICS } from '@tandem/pairs';
 export { createProgram, MOST_USED } from './program.ts';
 export { tandemSchema } from './setup/config/schema.ts';
-export { ENCODING_METRICS } from './process/pipeline/encoding-switch.ts';
 export { THREAD_METRICS } from './process/partitions/partition-threads.ts';
 export { MEMORY_METRICS } from './process/threads/memory-watch.ts';
 export { BODY_METRICS } from './setup/log/body-passes.ts';

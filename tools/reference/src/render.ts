@@ -28,7 +28,6 @@ import {
   commandPath,
   commandTree,
   createProgram,
-  ENCODING_METRICS,
   type Flag,
   BODY_METRICS,
   LOG_METRICS,
@@ -82,7 +81,6 @@ function metricsPage(): Page {
       BODY_METRICS,
       SPACE_METRICS,
       REFUSED_FILE_METRICS,
-      ENCODING_METRICS,
       BUILD_METRICS,
     ],
   ];

@@ -22,7 +22,7 @@ export function abandonedAmong(
     const nowMs = now();
     for (const [other, { lastMs }] of missing) if (nowMs - lastMs > SILENT_AFTER_MS) missing.delete(other);
     const running = instances.filter(({ isSilent, report }) => !isSilent && report.services.includes(service));
-    // An earlier release does not say what it has.
+    // An instance that is still starting has not said yet what it has.
     const mayHaveIt = running.some(
       (instance) =>
         !instance.report.metrics.some(({ name }) => name === METRICS[service]) ||

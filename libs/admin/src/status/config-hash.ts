@@ -1,14 +1,9 @@
 import { createHash } from 'node:crypto';
 
-/** Begins every hash. Change it with what is hashed, because hashes that were made differently cannot be compared. */
-const METHOD = '2';
-
 /** The keys that differ between instances for good reasons. */
 const LOCAL_KEYS = [
   /^(?:web|log|process|reload|storage|console)$/u,
   /^rollup\.alerting\.external_url$/u,
-  // Releases differ in this key's default. Hashing it would make an older instance seem to be configured otherwise.
-  /^stream\.keep_backlog$/u,
   // Instances that see each other's reports use the same Kafka, however they reach it.
   /^stream\.kafka\.(?:brokers|client_id|client_rack|tls|sasl)$/u,
   // The address of Redis counts, because instances with two lease stores would not fence each other.
@@ -20,12 +15,7 @@ const LOCAL_KEYS = [
 /** Hashes what all instances should agree on. Secrets are masked first, so the hash does not help to guess them. */
 export function configHash(config: object): string {
   const shared = JSON.stringify(withoutLocalKeys(JSON.parse(JSON.stringify(config)), ''));
-  return `${METHOD}-${createHash('sha256').update(shared).digest('hex').slice(0, 12)}`;
-}
-
-/** Returns how a hash was made. The first method left no mark. */
-export function hashMethod(hash: string): string {
-  return /^(\d+)-/u.exec(hash)?.[1] ?? '1';
+  return createHash('sha256').update(shared).digest('hex').slice(0, 12);
 }
 
 function withoutLocalKeys(value: unknown, path: string): unknown {

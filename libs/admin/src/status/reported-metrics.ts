@@ -13,7 +13,6 @@ export const ALWAYS_REPORTED = [
   'tandem_log_backlog_overdue',
   'tandem_log_trim_refused',
   'tandem_rollup_rule_files_info',
-  'tandem_stream_reads_compact',
   'tandem_task_trouble',
 ] as const;
 

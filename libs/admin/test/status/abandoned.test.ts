@@ -26,7 +26,7 @@ test.each<[string, (second: number) => Seen, number | undefined]>([
   ['their instance has died', () => seen({ ...having('other'), isSilent: true }), 15],
   ['their instance is seen once more', (second) => (second === 10 ? seen(having('other')) : seen()), 30],
   ['an instance has them', () => seen(having('other')), undefined],
-  ['an earlier release may have them', () => seen(instanceOf({})), undefined],
+  ['an instance that is starting may have them', () => seen(instanceOf({})), undefined],
   ['only another service says nothing', () => seen(instanceOf({}, { services: ['ingest'] })), 15],
   ['the reports cannot be read', () => ({ ...seen(), problem: { kind: 'away', message: '' } }), undefined],
 ])('whether settings are abandoned if %s', async (_, seenAt, expected) => {

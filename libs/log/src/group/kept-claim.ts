@@ -4,7 +4,7 @@ import { LogError } from '../log-error.ts';
 import type { Claim } from '../log.ts';
 import type { OutgoingRecord } from '../record.ts';
 
-export const STAMP_BITS = 40;
+const STAMP_BITS = 40;
 
 /** A driver's claim that stores a random number with a commit, by which its author can know it again. */
 export interface StampedClaim extends Claim {

@@ -24,7 +24,6 @@ import type { GroupContext } from './group/claim-runner.ts';
 import { GroupMembership } from './group/group-membership.ts';
 import { storedPosition } from './group/kept-position.ts';
 import { listReaderships, type Readership } from './group/list-groups.ts';
-import { olderMembers } from './group/older-members.ts';
 import { progressAt } from './group/offset-metadata.ts';
 import { SessionTimeout } from './group/session-timeout.ts';
 import { Fetcher } from './read/fetcher.ts';
@@ -239,14 +238,6 @@ export class KafkaLog implements Log {
     if (committed === undefined) return undefined;
     const progress = progressAt(committed.offset, committed.metadata);
     return progress === undefined ? undefined : { position: committed.offset, progress };
-  }
-
-  /**
-   * Returns the hosts of a group's members that are too old to read compact records, or `undefined` while the group
-   * rebalances.
-   */
-  olderMembers(group: string): Promise<readonly string[] | undefined> {
-    return this.#query(`describe group "${group}"`, () => olderMembers(this.#cluster, group));
   }
 
   /** Lists the topics that each group with this prefix reads or has read. */

@@ -79,15 +79,6 @@ describeWith('what operators do to a cluster', () => {
     expect(new Set(await values(direct, unsealed, 0))).toEqual(new Set(['probe']));
   });
 
-  test('a member of this build is not taken for an older one', async () => {
-    const log = open();
-    const { input, group } = await copyTopics(log, 'build');
-    expect(await log.olderMembers(group)).toEqual([]);
-    const { leave } = await holdClaim(log, { group, topics: [input] });
-    expect(await until(() => log.olderMembers(group), { what: 'a stable group' })).toEqual([]);
-    await leave();
-  });
-
   test('a topic that recompresses is accepted, and read in each codec', async () => {
     const log = open();
     const settings = {

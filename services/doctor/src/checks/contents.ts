@@ -147,8 +147,7 @@ export function judgeInstances(
     );
   }
   if (problem === null && instances.length === 0) {
-    const remedy =
-      'Start "tandem up", or each service if you run them separately. Instances of an earlier version do not report.';
+    const remedy = 'Start "tandem up", or each service if you run them separately.';
     return { summary: 'none', findings: [{ health: 'warning', problem: 'No instance reports to this log.', remedy }] };
   }
   const running = instances.filter(({ isSilent }) => !isSilent);
@@ -183,7 +182,7 @@ function waitingNote({ instances }: Facts): string {
       cluster === '' ? `tenant ${user}` : `${user}/${shorten(cluster)}`,
     );
   const whose = clusters.length === 0 ? '' : ` of ${listed(clusters)}`;
-  return `; dedup holds ${plural(waiting, 'sample')}${whose} at holes, which a rollback may lose`;
+  return `; dedup holds ${plural(waiting, 'sample')}${whose} at holes`;
 }
 
 export function judgeClocks({ instances }: Facts, offsetMs: number | undefined, pairs: readonly Pair[]): Outcome {

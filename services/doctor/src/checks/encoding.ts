@@ -16,30 +16,20 @@ const V2_BYTES = { snappy: 55, compact: 37 };
  * the topics with programs of their own has to stay with `snappy`.
  */
 export function adviseOnEncoding({ instances, config }: Facts): readonly Check[] {
-  const writers = instances.filter(choosesSnappy);
-  const samples = perSecond(seriesOf(writers, 'tandem_ingest_samples_total'));
+  if (config.stream.encoding === 'compact') return [];
+  const samples = perSecond(seriesOf(instances, 'tandem_ingest_samples_total'));
   if (samples < LARGE_SAMPLES_PER_SECOND) return [];
   // OTLP counts as remote write 2.0, which promises less.
-  const v1 = perSecond(seriesOf(writers, 'tandem_ingest_samples_total', { protocol: 'v1' }));
+  const v1 = perSecond(seriesOf(instances, 'tandem_ingest_samples_total', { protocol: 'v1' }));
   const weigh = (encoding: 'snappy' | 'compact'): number =>
     v1 * V1_BYTES[encoding] + (samples - v1) * V2_BYTES[encoding];
   const savedShare = 1 - weigh('compact') / weigh('snappy');
-  const receivedBytes = DAY_SECONDS * perSecond(seriesOf(writers, 'tandem_ingest_record_bytes_total'));
+  const receivedBytes = DAY_SECONDS * perSecond(seriesOf(instances, 'tandem_ingest_record_bytes_total'));
   const dailyBytes = receivedBytes * (1 + emittedShare(instances));
   const where = config.stream.driver === 'kafka' ? 'Kafka, before replication' : 'the disk';
   const saving = `about ${formatBytes(dailyBytes * savedShare)} of the ${formatBytes(dailyBytes)} a day`;
   const summary = `snappy; "stream.encoding: compact" would save ${saving} that go to ${where}, for more CPU`;
   return [checkOf('encoding', { summary, findings: [] })];
-}
-
-/** An earlier release reports neither its bytes nor its encoding. One that is held back has a finding of its own. */
-function choosesSnappy(instance: Instance): boolean {
-  const signsOfCompact = [
-    ...seriesOf([instance], 'tandem_stream_writes_compact'),
-    ...seriesOf([instance], 'tandem_stream_compact_held_back'),
-  ];
-  const reportsBytes = seriesOf([instance], 'tandem_ingest_record_bytes_total').length > 0;
-  return reportsBytes && signsOfCompact.every(({ value }) => value === 0);
 }
 
 /** Dedup writes this share of the samples to the log once more: half of a pair's, and all of a single agent's. */

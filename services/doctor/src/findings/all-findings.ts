@@ -10,7 +10,6 @@ import {
   instanceFindings,
   logFindings,
   restartFindings,
-  rollbackFindings,
 } from './instances.ts';
 import { spaceFindings } from './log-space.ts';
 import { memoryFindings } from './memory.ts';
@@ -41,7 +40,7 @@ export function findingsOf(facts: Facts, flows: Flows = judgeFlows(facts)): BySu
     restarts: restartFindings(instances),
     instances: instanceFindings(facts),
     disk: facts.diskFindings,
-    differences: [...differenceFindings(instances), ...rollbackFindings(instances, config.stream.spread)],
+    differences: differenceFindings(instances),
     clocks: instanceClockFindings(instances),
     // Every cluster looks silent while nothing reaches dedup.
     pairs: [ingest, dedup].some(({ flow }) => flow.health === 'failing') ? [] : facts.pairFindings,

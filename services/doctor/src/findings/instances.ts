@@ -1,18 +1,14 @@
 // What is wrong with the instances, and what only a comparison of them shows.
-import { hashMethod } from '@tandem/admin/status/config-hash';
 import type { Instance } from '@tandem/admin/status/instances';
 import type { Finding } from '@tandem/api/common';
 import { formatSeconds } from '@tandem/api/format';
 import { OUT_OF_SPACE } from '@tandem/log';
-import type { SpreadCluster } from '@tandem/records';
 
 import { type Facts, isRunning, listed, seriesOf } from './facts.ts';
 import { failing, warning } from './finding.ts';
 
 /** Dedup calls a sender's clock ahead from the same offset. */
 const MAX_OFFSET_MS = 5000;
-const FINISH_UPGRADE =
-  'Finish the upgrade. Roll back only while no cluster is silent, behind or failing over, and no tenant is set aside: an earlier build loses the samples and rule results that wait for those, and repeats others.';
 
 export function isClockOff(offsetMs: number | null): boolean {
   return Math.abs(offsetMs ?? 0) >= MAX_OFFSET_MS;
@@ -38,9 +34,7 @@ function nameOf({ report }: Instance): string {
 export function oddlyConfigured(instances: readonly Instance[]): readonly Instance[] {
   const running = instances.filter(({ isSilent }) => !isSilent);
   // `tandem alerts` has a configuration of its own, and another version may hash the same file differently.
-  const kinds = Map.groupBy(running, ({ report }) =>
-    [report.services.join() === 'alerts', report.version, hashMethod(report.configHash)].join(),
-  );
+  const kinds = Map.groupBy(running, ({ report }) => [report.services.join() === 'alerts', report.version].join());
   return [...kinds.values()].flatMap((kind) => {
     const oldestFirst = kind.toSorted((a, b) => a.report.startedAtMs - b.report.startedAtMs);
     const alike = [...Map.groupBy(oldestFirst, ({ report }) => report.configHash).values()];
@@ -130,34 +124,10 @@ export function differenceFindings(instances: readonly Instance[]): readonly Fin
       remedy: 'Give all of them the same file, and reload or restart them. Local keys, such as the zone, may differ.',
     });
   }
-  const versions = new Set(instances.flatMap((one) => (one.isSilent ? [] : versionOf(one))));
+  const versions = new Set(instances.flatMap((one) => (one.isSilent ? [] : one.report.version)));
   if (versions.size > 1) {
     const problem = `The instances run different versions: ${[...versions].sort().join(', ')}.`;
-    findings.push({ health: 'warning', problem, remedy: FINISH_UPGRADE });
+    findings.push({ health: 'warning', problem, remedy: 'Finish the upgrade.' });
   }
   return findings;
-}
-
-/** The first builds all report the same version, and are known by how they hash their configuration. */
-function isEarlierBuild({ report }: Instance): boolean {
-  return hashMethod(report.configHash) === '1';
-}
-
-function versionOf(instance: Instance): string {
-  return `${instance.report.version}${isEarlierBuild(instance) ? ' (an earlier build)' : ''}`;
-}
-
-/** An earlier build reads the stored list without its `by`, and says nothing. @param spread the list in force */
-export function rollbackFindings(instances: readonly Instance[], spread: readonly SpreadCluster[]): readonly Finding[] {
-  const clusters = spread.flatMap(({ cluster, shards, by }) => (shards > 1 && by === 'target' ? cluster : []));
-  const unfit = instances.filter(
-    (one) => !one.isSilent && isEarlierBuild(one) && one.report.services.includes('ingest'),
-  );
-  if (clusters.length === 0 || unfit.length === 0) return [];
-  return [
-    failing(
-      `The ingest at ${listed(unfit.map(({ report }) => report.url))} is too old to spread ${listed(clusters)} by target. It sends their series to other shards, so samples can be doubled or out of order.`,
-      'Stop it. To roll back, first set "by: series" in stream.spread, and run "tandem topics renew" with this version.',
-    ),
-  ];
 }

@@ -501,23 +501,6 @@ const ROWS: readonly Row[] = [
     link: '#/system',
   },
   {
-    metrics: ['tandem_stream_compact_held_back'],
-    when: ({ labels }) => labels['reason'] === 'old-instance',
-    health: 'warning',
-    problem: (list) => `stream.encoding is compact, but ingest writes snappy: ${list('by')} is too old to read it.`,
-    remedy:
-      'Upgrade or stop that instance, and ingest switches by itself. It rejects any compact record that it meets.',
-    link: '#/system',
-  },
-  {
-    metrics: ['tandem_stream_compact_held_back'],
-    when: ({ labels }, { problem }) => labels['reason'] === 'no-reports' && problem?.kind !== 'away',
-    health: 'warning',
-    problem: (list) =>
-      `stream.encoding is compact, but ingest writes snappy: it cannot see whether all instances read it (${list('by')}).`,
-    remedy: 'Run "tandem topics create", and grant ingest Read on the topic instances.',
-  },
-  {
     metrics: ['tandem_config_refused_at_start'],
     when: ({ labels }) => labels['runs'] === 'nothing',
     health: 'failing',

@@ -11,11 +11,10 @@ function samples(protocol: string, perSecond: number): MetricFields {
 }
 
 /** A pair sends 40 GiB a day, of which a separate dedup writes half again. */
-function adviceWith(changes: MetricFields): readonly Check[] {
+function adviceWith(changes: MetricFields, encoding: 'snappy' | 'compact' = 'snappy'): readonly Check[] {
   const ingest = instanceOf({
     ...samples('v1', 10_000),
     tandem_ingest_record_bytes_total: [{ perSecond: (40 * 2 ** 30) / 86_400 }],
-    tandem_stream_writes_compact: [{ value: 0 }],
     ...changes,
   });
   const dedup = instanceOf({
@@ -23,7 +22,7 @@ function adviceWith(changes: MetricFields): readonly Check[] {
     tandem_dedup_emitted_samples_total: [{ perSecond: 5000 }],
   });
   const reports = { instances: [ingest, dedup], problem: null, recent: () => [] };
-  return adviseOnEncoding(reportedFacts(configFromText('', { driver: 'kafka' }), reports));
+  return adviseOnEncoding(reportedFacts(configFromText('', { driver: 'kafka', encoding }), reports));
 }
 
 test.each([
@@ -33,11 +32,7 @@ test.each([
   expect(adviceWith(samples(protocol, 10_000))).toMatchObject([{ state: 'ok', summary: expect.stringMatching(text) }]);
 });
 
-test.each<[string, MetricFields]>([
-  ['is small', samples('v1', 9999)],
-  ['writes compact', { tandem_stream_writes_compact: [{ value: 1 }] }],
-  ['has asked for compact, but is held back', { tandem_stream_compact_held_back: [{ value: 1 }] }],
-  ['runs an earlier release', { tandem_ingest_record_bytes_total: [], tandem_stream_writes_compact: [] }],
-])('an installation that %s gets no advice', (_title, changes) => {
-  expect(adviceWith(changes)).toEqual([]);
+test('an installation that is small, or writes compact already, gets no advice', () => {
+  expect(adviceWith(samples('v1', 9999))).toEqual([]);
+  expect(adviceWith({}, 'compact')).toEqual([]);
 });

@@ -83,9 +83,7 @@ export class GroupClient {
     );
     this.#expectOk(synced.errorCode);
     this.#generationId = joined.generationId;
-    const share = decodeAssignment(synced.memberAssignment);
-    // An earlier version that leads the group assigns all partitions.
-    return { ...share, assigned: share.assigned.filter((source) => this.#isInUse(source)) };
+    return decodeAssignment(synced.memberAssignment);
   }
 
   #isInUse({ topic, partition }: TopicPartition): boolean {

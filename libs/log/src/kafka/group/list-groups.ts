@@ -1,7 +1,7 @@
 import type { Cluster } from '../cluster/cluster.ts';
 import type { BrokerConnection } from '../wire/connection.ts';
 import { expectOk } from '../wire/errors.ts';
-import { decodeSubscription } from './consumer-protocol.ts';
+import { subscribedTopics } from './consumer-protocol.ts';
 import { KEPT_SUFFIX } from './kept-position.ts';
 
 /** A topic on which a group has a position, or which its members read. */
@@ -34,7 +34,7 @@ async function readershipsOf(coordinator: BrokerConnection, groupId: string): Pr
   expectOk(described?.errorCode ?? 0);
   // The coordinator shows no subscriptions during a rebalance.
   const subscribed = (described?.members ?? []).flatMap(({ memberMetadata }) =>
-    memberMetadata === null || memberMetadata.length === 0 ? committed : decodeSubscription(memberMetadata).topics,
+    memberMetadata === null || memberMetadata.length === 0 ? committed : subscribedTopics(memberMetadata),
   );
   const group = groupId.endsWith(KEPT_SUFFIX) ? groupId.slice(0, -KEPT_SUFFIX.length) : groupId;
   return [...committed, ...subscribed].map((topic) => ({ group, topic, hasMembers: subscribed.includes(topic) }));

@@ -2,13 +2,12 @@ import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 
 import { partitionKey, type TopicPartition } from '../../../src/assignment.ts';
-import { COLD } from '../../../src/handover.ts';
 import {
   decodeAssignment,
   decodeSubscription,
   encodeAssignment,
   encodeSubscription,
-  isOfOlderBuild,
+  subscribedTopics,
 } from '../../../src/kafka/group/consumer-protocol.ts';
 
 const topic = fc.string({ minLength: 1, maxLength: 20 });
@@ -34,22 +33,8 @@ describe('the consumer protocol', () => {
     );
   });
 
-  test('tells the subscription of an older build, which has no user data', () => {
-    const older = Buffer.from('0001' + '00000001000174' + 'ffffffff' + '00000000', 'hex');
-    expect(decodeSubscription(older)).toEqual({ topics: ['t'], owned: [], standing: COLD });
-    expect([older, encodeSubscription({ topics: ['t'], owned: [], standing: COLD })].map(isOfOlderBuild)).toEqual([
-      true,
-      false,
-    ]);
-  });
-
-  test('takes a member or a leader of an earlier release for one that knows no handover', () => {
-    const lists = '00000001' + '000174' + '00000001' + '00000005';
-    const owned = [{ topic: 't', partition: 5 }];
-    const subscription = Buffer.from(`0001000000010001740000000101${lists}`, 'hex');
-    expect(decodeSubscription(subscription)).toEqual({ topics: ['t'], owned, standing: COLD });
-    const assignment = Buffer.from(`0001${lists}ffffffff`, 'hex');
-    expect(decodeAssignment(assignment)).toEqual({ assigned: owned, upcoming: [], hasHeir: false });
+  test('reads the topics of another client, which sends no user data', () => {
+    expect(subscribedTopics(Buffer.from('0001' + '00000001000174' + 'ffffffff' + '00000000', 'hex'))).toEqual(['t']);
   });
 
   test('round-trips assignments', async () => {

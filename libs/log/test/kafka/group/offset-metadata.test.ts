@@ -7,17 +7,14 @@ test('progress is read only at the offset with which it was committed', () => {
   expect([12, 1, 120].map((offset) => progressAt(offset, metadata))).toEqual(['half', undefined, undefined]);
 });
 
-test.each([undefined, '', 'ends with a blank '])('a stamp leaves the progress %j as it is', (progress) => {
-  const metadata = offsetMetadata(12, progress, 5) ?? '';
-  expect([progressAt(12, metadata), stampIn(metadata)]).toEqual([progress, 5]);
-  expect(stampIn(offsetMetadata(12, progress) ?? '')).toBeUndefined();
-});
-
-test('an earlier release, which takes a stamp for part of the progress, reads the same JSON or numbers', () => {
-  const readEarlier = (progress: string): string => offsetMetadata(12, progress, 5)?.slice('tandem@12 '.length) ?? '';
-  expect(JSON.parse(readEarlier('{"fromMs":1}'))).toEqual({ fromMs: 1 });
-  expect(readEarlier('0,1,2').split(',').map(Number)).toEqual([0, 1, 2]);
-});
+test.each([undefined, '', 'ends with a blank ', '#7 two\nlines'])(
+  'a stamp leaves the progress %j as it is',
+  (progress) => {
+    const metadata = offsetMetadata(12, progress, 5) ?? '';
+    expect([progressAt(12, metadata), stampIn(metadata)]).toEqual([progress, 5]);
+    expect(stampIn(offsetMetadata(12, progress) ?? '')).toBeUndefined();
+  },
+);
 
 test.each(['', '12 half'])('the metadata %j of another client is not progress', (metadata) => {
   expect(progressAt(12, metadata)).toBeUndefined();

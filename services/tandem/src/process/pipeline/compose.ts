@@ -22,9 +22,7 @@ import type { Reloadable } from '../auto-reload.ts';
 import type { ProcessContext } from '../context.ts';
 import { MemoryWatch } from '../threads/memory-watch.ts';
 import { consoleRedirect } from './console-redirect.ts';
-import { EncodingSwitch } from './encoding-switch.ts';
 import { acceptingConfig, configReloads } from './file-reloads.ts';
-import { OlderReaders } from './older-readers.ts';
 import { pipelinePages } from './pages.ts';
 import { refusedReadiness } from './refused-readiness.ts';
 import { RunningConfig } from './reload.ts';
@@ -74,27 +72,12 @@ async function pipelineParts(
   });
   const instances = (): Promise<Instances> => reader.logged();
   const current = (): TandemConfig => running.current;
-  const sources = {
-    configured: () => current().stream.encoding,
-    instances,
-    readers: new OlderReaders(current),
-    supervisor,
-  };
-  const encoding = new EncodingSwitch(
-    metrics,
-    logger.child({ component: 'ingest' }),
-    options.services.includes('ingest') ? sources : undefined,
-  );
   const isTls = security.tls !== undefined;
-  const built = await createServices(
-    { ...options, isTls, instances, encoding: encoding.current, isLogFull: health.isFull },
-    log,
-  );
+  const built = await createServices({ ...options, isTls, instances, isLogFull: health.isFull }, log);
   const running: RunningConfig = new RunningConfig(config, {
     ...built,
     logger,
     partitions: () => log.layoutPartitions,
-    onEncoding: () => encoding.update(),
   });
   readers.current = current;
   readers.rulesLookbackMs = built.rulesLookbackMs;
@@ -186,7 +169,6 @@ async function pipelineParts(
       ...built.components,
       ...(options.services.includes('ingest') ? [pause] : []),
       trimmer,
-      encoding,
       findings,
       acceptingConfig(options),
     ],

@@ -73,8 +73,6 @@ interface ReloadTargets {
   /** Called when a tenant's limits or labels have changed. */
   readonly onTenants: (config: TandemConfig) => void;
   readonly onReloaded?: (config: TandemConfig) => void;
-  /** Called when `stream.encoding` has changed. */
-  readonly onEncoding?: () => Promise<void>;
   /** Returns the log's stored partition count. A user can set `stream.partitions` to that without a restart. */
   readonly partitions?: () => number | undefined;
   readonly onTargets?: OnTargets | undefined;
@@ -151,7 +149,6 @@ export class RunningConfig {
     if (applied.some((key) => key.startsWith('dedup.'))) this.#targets.onDedup(this.#running);
     if (applied.some(isOfIngest)) this.#targets.onTenants(this.#running);
     this.#targets.onReloaded?.(this.#inForce);
-    if (applied.includes('stream.encoding')) await this.#targets.onEncoding?.();
     return { applied, restart };
   }
 

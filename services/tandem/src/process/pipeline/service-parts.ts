@@ -1,6 +1,5 @@
 import type { Instances } from '@tandem/admin/status/instances';
 import type { AlertsParts } from '@tandem/alerts/start';
-import type { Encoding } from '@tandem/remote-write';
 import type { Address } from '@tandem/runtime/config';
 import type { ReadinessCheck, Route } from '@tandem/runtime/server';
 
@@ -43,8 +42,6 @@ export interface ServiceOptions extends ProcessOptions {
   readonly isTls: boolean;
   /** Whether the embedded log refuses this process' appends for lack of space. */
   readonly isLogFull: () => boolean;
-  /** Returns the encoding that ingest writes now. */
-  readonly encoding: () => Encoding;
   /** Returns the reports in the log, without taking one of this process, which may still be starting. */
   readonly instances: () => Promise<Instances>;
 }

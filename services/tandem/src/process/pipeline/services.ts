@@ -156,7 +156,7 @@ async function partitionServices(
 }
 
 function ingest(options: ServiceOptions, log: RepartitionedLog): Part {
-  const { config, logger, metrics, encoding } = options;
+  const { config, logger, metrics } = options;
   const { driver, kafka } = config.stream;
   let inForce = config;
   const gathering = new Gathering({
@@ -173,7 +173,7 @@ function ingest(options: ServiceOptions, log: RepartitionedLog): Part {
     // Kafka's ACLs need not let ingest read `samples`.
     lastTimesTopic: topicName(kafka.topic_prefix, driver === 'kafka' ? 'clusters' : 'samples'),
     settings: ingestSettings(config),
-    encoding,
+    encoding: () => inForce.stream.encoding,
     destinations: () => destinationsOf(inForce),
     logger: logger.child({ component: 'ingest' }),
     metrics,

@@ -96,7 +96,7 @@ export const streamSection = section({
     .enum(['snappy', 'compact'])
     .default('snappy')
     .describe(
-      'How new samples are stored in the log. `compact` takes about a quarter of the bytes of remote write 1.0 for more CPU, and only Tandem can read it. Ingest writes it once every instance can read it.',
+      'How new samples are stored in the log. `compact` takes about a quarter of the bytes of remote write 1.0 for more CPU, and only Tandem can read it.',
     ),
   samples_retention_time: derived(duration({ min: '10m' }), '6h').describe(
     'Time for which delivered samples stay in the log. Undelivered ones stay until there is no room, and on Kafka for at most 28 days or this time.',
