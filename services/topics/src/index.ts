@@ -10,3 +10,4 @@ export { endAbandonedPause } from './layout/abandoned-pause.ts';
 export { growPartitions } from './layout/change-layout.ts';
 export { unsealedMsOf } from './layout/rules-reach.ts';
 export { type TopicsHost } from './commands/host.ts';
+export { type TopicsConfig } from './config.ts';

@@ -59,6 +59,12 @@ export class LayoutMap {
     return this.segmentsOf(topic, partition).at(-1)?.base ?? 0;
   }
 
+  /** Returns the logical offset below which a partition is read as if it were fully compacted, or else 0. */
+  compactedTo(topic: string, partition: number): number {
+    const end = this.layout.compactedTo?.[this.nameOf(topic).slice(this.#prefix.length)]?.[partition] ?? 0;
+    return end === 0 ? 0 : end + this.baseOf(topic, partition);
+  }
+
   /** Returns the keys that are hidden in the topics of layout `version` because their records have since moved. */
   movedSince(version: number): ReadonlySet<string> {
     return new Set(this.layout.past.flatMap((past) => (past.version < version ? [] : (past.moved ?? []))));

@@ -26,6 +26,11 @@ export interface LogLayout {
    * one had before, by unprefixed physical topic and partition.
    */
   readonly starts?: Readonly<Record<string, readonly number[]>> | undefined;
+  /**
+   * The end offsets of compacted topics after a migration, by unprefixed physical topic and partition. Below them,
+   * readers get only the last record of each key, as if compaction had removed those of the earlier format.
+   */
+  readonly compactedTo?: Readonly<Record<string, readonly number[]>> | undefined;
 }
 
 /** A cluster whose series are spread over shards, each with a key of its own. */
@@ -215,6 +220,7 @@ function decode(topic: string, value: Uint8Array | null): LogLayout | undefined 
       ...(isByCluster && { isByCluster }),
       ...(isLoopbackByDefault && { isLoopbackByDefault }),
       ...(mergePartitions !== undefined && { mergePartitions }),
+      ...(parsed.compactedTo !== undefined && { compactedTo: parsed.compactedTo }),
       ...copied,
     };
   }

@@ -28,6 +28,7 @@ import {
 } from './layout.ts';
 import { logicalClaim } from './logical-claim.ts';
 import { observedClaim, type WriteObserver } from './observed-claim.ts';
+import { withoutSuperseded } from './superseded.ts';
 
 /** A partition number together with the topic's partition count. */
 interface PartitionRef {
@@ -56,6 +57,8 @@ export interface RepartitionedLogOptions extends FirstLayoutOptions {
   /** The configured partition count. */
   readonly partitions: number;
   readonly past: Readonly<Record<RepartitionedTopic, InheritanceRule>>;
+  /** Replaces the stored layout. A migration passes the one that it will store at its end. */
+  readonly layout?: LogLayout | undefined;
   /** Called when a stored layout is loaded, before any call that depends on it continues. */
   readonly onLayout?: (layout: LogLayout) => void;
   readonly observer?: WriteObserver | undefined;
@@ -136,6 +139,12 @@ export class RepartitionedLog implements Log {
   }
 
   async *read(request: ReadRequest): AsyncGenerator<RecordBatch, void, void> {
+    const compactedTo = (await this.#loadMap())?.compactedTo(request.topic, request.partition) ?? 0;
+    const read = (range: ReadRequest): AsyncIterable<RecordBatch> => this.#readSegments(range);
+    yield* request.from < compactedTo ? withoutSuperseded(read, request, compactedTo) : read(request);
+  }
+
+  async *#readSegments(request: ReadRequest): AsyncGenerator<RecordBatch, void, void> {
     const map = await this.#mapFor([request.topic]);
     if (map === undefined) {
       yield* this.#log.read(request);
@@ -397,7 +406,8 @@ export class RepartitionedLog implements Log {
 
   /** Loads the layout once. Returns `undefined` if the log stores none. */
   #loadMap(): Promise<LayoutMap | undefined> {
-    this.#map ??= readLayout(this.#log, this.#layoutTopic).then(
+    const { layout: given } = this.#options;
+    this.#map ??= (given === undefined ? readLayout(this.#log, this.#layoutTopic) : Promise.resolve(given)).then(
       (layout) => {
         if (layout === undefined) return undefined;
         this.#layout = layout;

@@ -33,6 +33,17 @@ export function withActiveLayout(
   });
 }
 
+/** Wraps a driver so that its topics are mapped through a layout that the log does not store yet. */
+export function withLayout(log: Log, { stream }: Pick<LogKeys, 'stream'>, layout: LogLayout): RepartitionedLog {
+  return new RepartitionedLog({
+    log,
+    prefix: stream.kafka.topic_prefix,
+    partitions: stream.partitions,
+    past: PAST,
+    layout,
+  });
+}
+
 /** Readers of heartbeats filter by cluster themselves. */
 const inheritAll: InheritanceFilter = (record) => record;
 

@@ -1,0 +1,4 @@
+import type { MigrationStep } from '../step/step.ts';
+
+/** The steps that take formats 1 to 7 to format 8, in order. */
+export const STEPS: readonly MigrationStep[] = [];
