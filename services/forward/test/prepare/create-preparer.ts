@@ -1,4 +1,3 @@
-import { ClassicOrigins } from '../../src/prepare/classic-origins.ts';
 import { FamilyCache } from '../../src/prepare/family-cache.ts';
 import { Preparer, type PreparerOptions } from '../../src/prepare/preparer.ts';
 
@@ -22,6 +21,5 @@ export function createPreparer(
     takesSingleSamples: false,
     ...settings,
   };
-  const origins = new ClassicOrigins(() => NOW_MS);
-  return new Preparer({ target, families, origins, maxDecodedBytes: 1_048_576, now: () => NOW_MS });
+  return new Preparer({ target, families, maxDecodedBytes: 1_048_576, now: () => NOW_MS });
 }
