@@ -16,7 +16,7 @@ export { memoryDir, tempDir, type TempDir } from './launch/temp-dir.ts';
 export { delay, WAIT_TIMEOUT_MS, settlesWithin, until, type UntilOptions, untilPasses } from './until.ts';
 export { Excuses, mostLapses } from './excuses.ts';
 export { floorText, type FloorViolation, judgeFloor } from './floor/judge-floor.ts';
-export { type Delivered, intervalOf, type PairRun, type SeriesRun } from './floor/run.ts';
+export { type Delivered, intervalOf, keptOf, type PairRun, type SeriesRun } from './floor/run.ts';
 export { describeMachine, type Machine, machineText } from './machine.ts';
 export { ROOT } from './runner/command.ts';
 export { type DocumentedRoute, documentedRoutes } from './tandem/documented-routes.ts';

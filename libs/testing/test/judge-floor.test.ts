@@ -52,43 +52,46 @@ function lackingScrapeOf(seconds: number): SeriesRun {
   };
 }
 
-/** Tandem has ended it at 18 s, and its replica's next sample is late. */
-const RESPELLED: SeriesRun = {
-  ...seriesOf('old', [], sent(['A', -15, 1], ['A', 0, 1], ['A', 15, 1, 70], ['A', 30, 1, 80])),
-  stored: seriesOf('old', sent(['A', -15, 1], ['A', 0, 1], ['b', 18, 'stale', 40], ['A', 30, 1, 80])).stored,
-};
+/** The store gets the last sample of a series so many seconds after its arrival. */
+function holdingLast(seconds: number, samples: readonly Sent[], leftOut: readonly Sent[] = []): SeriesRun {
+  const series = seriesOf('load', samples, leftOut);
+  const stored = series.stored.map((one, at) =>
+    at === samples.length - 1 ? { ...one, storedMs: one.storedMs + 1000 * seconds } : one,
+  );
+  return { ...series, stored };
+}
+
+const PUNCTUAL = sent(['A', 0, 1], ['A', 15, 1]);
+/** Its second request has been held up for 45 s. */
+const BACKLOG = sent(['A', 0, 1], ['A', 15, 1, 60]);
 
 test.each<[string, readonly SeriesRun[], readonly string[]]>([
+  ['a sample has a stand-in within an interval', [seriesOf('load', sent(['b', 0, 1]), sent(['A', 15, 1]))], []],
+  ['a sample has a stand-in further away', [seriesOf('load', sent(['b', 0, 1]), sent(['A', 17, 1]))], ['missing']],
+  ['a value has only a marker near it', [seriesOf('load', sent(['b', 10, 'stale']), sent(['A', 15, 1]))], ['missing']],
+  ['a marker has a value near it', [seriesOf('load', sent(['b', 10, 1]), sent(['A', 15, 'stale']))], []],
   [
-    'a series lacks scrapes of a time that the replica before has sent',
+    'only another series of the target has a stand-in',
     [seriesOf('old', sent(['A', 10, 1], ['A', 25, 1])), OF_SUCCESSOR],
-    [],
-  ],
-  [
-    'a series lacks scrapes of a time that only a standby has sent',
-    [seriesOf('old', sent(['a', 10, 1], ['a', 25, 1])), OF_SUCCESSOR],
     ['missing'],
   ],
+  ['a counter would fall after a fill', [seriesOf('work_total', sent(['b', 0, 200]), sent(['A', 30, 190]))], []],
   [
-    'a sample is lacking beside a scrape that has ended its series',
-    [RESPELLED, seriesOf('new', sent(['b', 18, 1, 19], ['B', 38, 1, 39]))],
-    [],
-  ],
-  [
-    'a sample is lacking beside a marker that belongs to no scrape',
-    [RESPELLED, seriesOf('new', sent(['B', 38, 1, 39]))],
+    'a counter stays out for a minute after a fill, because it would fall',
+    [seriesOf('work_total', sent(['b', 0, 200]), sent(['A', 60, 190]))],
     ['missing'],
   ],
+  ['a punctual sample waits for a commit', [holdingLast(1, PUNCTUAL)], []],
+  ['a punctual sample waits for longer', [holdingLast(2, PUNCTUAL)], ['delayed']],
   [
-    "a marker is lacking after which a standby's scrape finds the same reading",
-    [seriesOf('read', sent(['A', 0, 1, 5]), sent(['b', 0, 1, 12], ['A', 20, 'stale'], ['b', 0, 1, 27]))],
-    [],
+    "a marker waits for a standby's next scrape",
+    [holdingLast(7, sent(['A', 0, 1], ['A', 15, 'stale']), sent(['b', 7, 1], ['b', 22, 'stale']))],
+    ['delayed'],
   ],
-  [
-    "a marker is lacking after which a standby's earlier scrape arrives",
-    [seriesOf('read', sent(['A', 0, 1, 5]), sent(['A', 20, 'stale'], ['b', 0, 1, 27]))],
-    ['missing'],
-  ],
+  ['a sample of a backlog waits for 70 s', [holdingLast(70, BACKLOG)], []],
+  ['a sample of a backlog waits for 80 s', [holdingLast(80, BACKLOG)], ['delayed']],
+  ['a sample waits while its sender catches up', [holdingLast(10, [...BACKLOG, ['A', 120, 1]])], []],
+  ['a sample waits until its sender has long caught up', [holdingLast(30, [...BACKLOG, ['A', 120, 1]])], ['delayed']],
   [
     'a sample from the future is lacking that would have made a counter fall',
     [seriesOf('work_total', sent(['b', 20, 200], ['b', 80, 5]), sent(['A', 600, 190, 21]))],
@@ -104,28 +107,6 @@ test.each<[string, readonly SeriesRun[], readonly string[]]>([
   [
     'a punctual sample is lacking that would have made a counter leap from a fill',
     [seriesOf('work_total', sent(['b', 5, 50], ['b', 20, 200]), sent(['A', 60, 90_000]))],
-    ['missing'],
-  ],
-  [
-    'a sample is lacking just after the one before it, which a fill follows without a hole',
-    [
-      seriesOf(
-        'load',
-        sent(['A', -15, 1], ['A', 0, 1], ['b', 22, 1], ['A', 35, 1, 61]),
-        sent(['A', 5, 1, 60], ['A', 20, 1, 60]),
-      ),
-    ],
-    [],
-  ],
-  [
-    'a sample is lacking just after the one before it, which a fill follows after a hole',
-    [
-      seriesOf(
-        'load',
-        sent(['A', -15, 1], ['A', 0, 1], ['b', 25, 1], ['A', 35, 1, 61]),
-        sent(['A', 5, 1, 60], ['A', 20, 1, 60]),
-      ),
-    ],
     ['missing'],
   ],
   [

@@ -1,5 +1,11 @@
 /** The reasons for which dedup emits samples that did not pass on arrival. */
 export const MERGE_REASONS = {
+  silence: 'the elected replica had fallen silent',
+  failure: 'the elected replica could not scrape its target',
+  election: 'its replica had sent it as a standby, and was then elected',
+  end: 'a standby saw the series end while its target was being filled',
+  orphan: 'its source is no longer elected, and the elected replica does not continue the series',
+  order: 'it waited for older samples while its sender was catching up',
   elected: 'the elected replica has the next scrape of its target',
   stays: 'its target stays with the replica that had the last scrape',
   missed: 'the source of its target missed a scrape that this replica has',
@@ -8,7 +14,6 @@ export const MERGE_REASONS = {
   earlier: 'this replica had its target before the elected one',
   'standby-only': 'only a standby has its target',
   lacking: 'the replica that supplies its target lacks the series',
-  orphan: 'the elected replica lacks its target, and no standby may continue it',
 } as const;
 
 export type MergeReason = keyof typeof MERGE_REASONS;

@@ -1,6 +1,7 @@
 // The floor of the stream: what a Prometheus keeps of Tandem's output is never worse than what it keeps behind a plain
-// HA tracker, which forwards all that the elected replica sends. It knows no kinds of fault. It lets a
-// sample be missing only where another scrape stands in its place, or where a counter would fall.
+// HA tracker, which forwards all that the elected replica sends. It knows no kinds of fault. It lets a sample be missing
+// only where another replica's stands in for it, or where a counter would fall. It lets one be late only by a commit, or
+// while its sender catches up.
 import { falseSteps } from './counters.ts';
 import { type Delivered, keptOf, type PairRun, type Point, pointText, type SeriesRun, type Stored } from './run.ts';
 import { Senders } from './senders.ts';
@@ -12,8 +13,14 @@ export interface FloorViolation {
   readonly detail: string;
 }
 
-/** A fresh sample may reach the store this much later than through the tracker. */
-const DELAY_MS = 15_000;
+/** A sample may reach the store this much later than through the tracker, unless its run says otherwise. */
+const COMMIT_MS = 1000;
+/** A sample that has waited comes out at the next tick of the log, and those of a test are up to this far apart. */
+const TICK_MS = 4000;
+/** After a fill, values that would make a counter fall may be left out for this long. */
+const FALL_MS = 30_000;
+/** A timestamp that is further than this after its arrival is not the time of its scrape. */
+const AHEAD_MS = 15_000;
 /** Two samples that are further apart than this many intervals have a hole between them. */
 const HOLE_INTERVALS = 1.5;
 /** The allowance for jitter, as a share of an interval. */
@@ -95,104 +102,57 @@ function isSame(one: Point, other: Point): boolean {
   return one.stale === other.stale && (one.stale || Object.is(one.value, other.value));
 }
 
-/** All that the elected replica delivered is there, or has something in its place. If it is fresh, that comes soon. */
-function* judgeDelivery(kept: Kept, around: Surroundings): Iterable<Finding> {
-  const { run, senders } = around;
+/** All that the elected replica delivered is there in time, unless it has an excuse by then. */
+function* judgeDelivery(kept: Kept, { run, senders, target }: Surroundings): Iterable<Finding> {
+  const { commitMs = COMMIT_MS } = run;
   const byTime = new Map(kept.ours.map((stored) => [stored.timestampMs, stored]));
-  for (const [at, sample] of kept.plain.entries()) {
+  for (const sample of kept.plain) {
     if (sample.arrivedMs > run.untilMs) continue;
     const own = byTime.get(sample.timestampMs);
     const ownMs = own !== undefined && isSame(own, sample) ? own.storedMs : Infinity;
-    const allowedMs = DELAY_MS + (sample.stale ? senders.nextScrapeMs(sample, kept.series.intervalMs) : 0);
     // No query about the present finds a sample before its own time.
-    const fromMs = Math.max(sample.electedMs ?? sample.arrivedMs, sample.timestampMs);
-    const storedMs = ownMs <= fromMs + allowedMs ? ownMs : Math.min(ownMs, replacedMs(kept, at, around));
-    const delayMs = storedMs - fromMs;
-    if (sample.stale && sample.arrivedMs + allowedMs > (run.endMs ?? Infinity)) continue;
+    const dueMs = Math.max(sample.electedMs ?? sample.arrivedMs, sample.timestampMs);
+    if (ownMs <= dueMs + commitMs) continue;
+    const storedMs = Math.min(ownMs, standInMs(kept, sample), ...target.map((other) => wouldFallMs(other, sample)));
     if (storedMs === Infinity) {
       yield ['missing', sample, `${pointText(sample)} did not come out`];
       return;
     }
-    if (delayMs > allowedMs && senders.isFresh(sample, allowedMs))
-      yield ['delayed', sample, `${pointText(sample)} came out ${delayMs / 1000} s later than through the tracker`];
+    if (storedMs > Math.max(dueMs, senders.mayWaitUntilMs(sample) + TICK_MS) + commitMs) {
+      const lateSeconds = (storedMs - dueMs) / 1000;
+      yield ['delayed', sample, `${pointText(sample)} came out ${lateSeconds} s later than through the tracker`];
+    }
   }
 }
 
-/** Returns since when the store has had a reason to lack a sample of the tracker's, or `Infinity` if it has none. */
-function replacedMs(kept: Kept, at: number, { target }: Surroundings): number {
-  const sample = kept.plain[at];
-  if (sample === undefined) return Infinity;
-  const { timestampMs, replica, stale } = sample;
-  const before = kept.ours.findLast((stored) => stored.timestampMs <= timestampMs);
-  // A series that the store does not show needs no end.
-  const shownMs = kept.ours.findLast((stored) => stored.timestampMs < timestampMs)?.timestampMs ?? -Infinity;
-  if (stale && shownMs < timestampMs - LOOKBACK_MS) return -Infinity;
-  const ends = stale ? [kept.ours.findLast((stored) => stored.timestampMs < timestampMs), before] : [];
-  const end = ends.find((stored) => stored?.stale === true);
-  if (end !== undefined) return end.storedMs;
-  if (stale && before !== undefined && isReadAgain(kept, sample, before)) return before.storedMs;
-  const isInPlace = ({ source, timestampMs: otherMs }: Traced): boolean =>
-    source?.replica !== replica && Math.abs(otherMs - scrapeTimeOf(sample)) <= kept.placeMs;
-  const inPlace = kept.ours.filter((stored) => isInPlace(stored) && (stale || stored.source?.stale === false));
-  // A restart or a clock can put a sample just after the one before it. Only a fill that doubles that one would be nearer.
-  const isNextScrape = ({ source, timestampMs: otherMs }: Traced): boolean =>
-    source?.stale === false &&
-    source.replica !== replica &&
-    otherMs > timestampMs &&
-    otherMs - (before?.timestampMs ?? -Infinity) <= (HOLE_INTERVALS + JITTER) * kept.series.intervalMs;
-  inPlace.push(...kept.ours.filter(isNextScrape));
-  // The scrape in its place may be from just before a series began, or from just after it ended.
-  const neighbours = [kept.plain[at - 1], kept.plain[at + 1]];
-  if (
-    neighbours.some(
-      (other) => other?.stale !== false || Math.abs(other.timestampMs - timestampMs) > HOLE_INTERVALS * kept.placeMs,
-    )
-  )
-    inPlace.push(
-      ...target.flatMap(({ ours }) => ours.filter((other) => isInPlace(other) && other.source?.stale === false)),
-    );
-  // The replica that was elected before may have sent that time already, with other series. A tracker has both.
-  const isOfPredecessor = (other: Traced): boolean =>
-    isInPlace(other) && other.source?.isElected === true && !other.stale && other.source.arrivedMs <= sample.arrivedMs;
-  inPlace.push(...target.flatMap(({ ours }) => ours.filter(isOfPredecessor)));
-  // If the scrape in its place lacks the series, Tandem ends that, or a query would count two spellings of a bucket.
-  const isEndedBy = (other: Traced): boolean =>
-    kept.ours.some((own) => own.stale && own.source === undefined && own.timestampMs === other.timestampMs);
-  inPlace.push(...target.flatMap(({ ours }) => ours.filter((one) => isInPlace(one) && !one.stale && isEndedBy(one))));
-  const stepsMs = target.map((other) => fallsBehindMs(other, sample));
-  return Math.min(...inPlace.map(({ storedMs }) => storedMs), ...stepsMs);
-}
-
-/** Returns the time of a sample's scrape. A timestamp from the future is not that. */
-function scrapeTimeOf({ timestampMs, arrivedMs, scrapedMs = timestampMs }: Delivered): number {
-  return timestampMs > arrivedMs + DELAY_MS ? scrapedMs : timestampMs;
-}
-
-/** Checks whether a standby's scrape just after a marker has found the stored sample again, by its own timestamp. */
-function isReadAgain({ series, placeMs }: Kept, marker: Delivered, stored: Traced): boolean {
-  return series.delivered.some(
-    (other) =>
-      other.replica !== marker.replica &&
-      other.timestampMs === stored.timestampMs &&
-      isSame(other, stored) &&
-      other.arrivedMs > marker.arrivedMs &&
-      other.arrivedMs <= marker.arrivedMs + placeMs &&
-      series.delivered.some(
-        (first) =>
-          first.replica === other.replica &&
-          first.timestampMs === other.timestampMs &&
-          first.arrivedMs < other.arrivedMs - series.intervalMs / 2,
-      ),
+/**
+ * The first excuse. Returns when the series got a sample from elsewhere within an interval of a sample, or `Infinity`.
+ * Only a value stands in for a value.
+ */
+function standInMs({ ours, placeMs }: Kept, sample: Delivered): number {
+  const scrapeMs = scrapeTimeOf(sample);
+  const standIns = ours.filter(
+    ({ source, timestampMs, stale }) =>
+      source?.replica !== sample.replica && Math.abs(timestampMs - scrapeMs) <= placeMs && (sample.stale || !stale),
   );
+  return Math.min(...standIns.map(({ storedMs }) => storedMs));
 }
 
-/** Returns when a counter got a value of another replica that is above the one in a scrape, or `Infinity`. */
-function fallsBehindMs({ series, ours }: Kept, { timestampMs, arrivedMs, replica }: Delivered): number {
+function scrapeTimeOf({ timestampMs, arrivedMs, scrapedMs = timestampMs }: Delivered): number {
+  return timestampMs > arrivedMs + AHEAD_MS ? scrapedMs : timestampMs;
+}
+
+/**
+ * The second excuse, which covers the whole scrape of a sample. Returns when a counter got a recent value of another
+ * replica that is above the one in that scrape, or `Infinity`.
+ */
+function wouldFallMs({ series, ours, placeMs }: Kept, { timestampMs, arrivedMs, replica }: Delivered): number {
   if (!series.isCounter) return Infinity;
   const own = series.delivered.find((sample) => sample.replica === replica && sample.timestampMs === timestampMs);
   // What follows a timestamp from the future says nothing about the moment at which that sample was due.
-  const untilMs = Math.min(timestampMs, arrivedMs + DELAY_MS);
+  const untilMs = Math.min(timestampMs, arrivedMs + AHEAD_MS);
   const before = ours.filter((stored) => !stored.stale && stored.timestampMs < untilMs);
+  if ((before.at(-1)?.timestampMs ?? -Infinity) < untilMs - FALL_MS - placeMs) return Infinity;
   const isAbove = ({ source, value }: Traced): boolean =>
     own?.stale === false && source?.replica !== replica && value > own.value;
   return before[before.findLastIndex((stored) => !isAbove(stored)) + 1]?.storedMs ?? Infinity;

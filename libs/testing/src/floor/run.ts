@@ -47,8 +47,8 @@ export interface PairRun {
   readonly series: readonly SeriesRun[];
   /** What has arrived after this time may still be on its way. */
   readonly untilMs: number;
-  /** When the run has ended, if a stale marker can wait for longer than from `untilMs` to then. */
-  readonly endMs?: number;
+  /** How long a commit and the way to the store may take, if that is not a second. */
+  readonly commitMs?: number;
   /** How far the replicas' clocks differ. Two scrapes of one moment have timestamps that are this far apart. */
   readonly clocksApartMs?: number;
   /** Returns the time that Tandem's machine shows, if its clock can leap ahead. That looks just like an outage. */

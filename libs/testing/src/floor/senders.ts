@@ -1,4 +1,4 @@
-// What the requests of a pair show of its replicas: when they were catching up, and when a standby was current.
+// What the requests of a pair show of its replicas: when they were catching up.
 import type { Delivered, PairRun } from './run.ts';
 
 /** A request whose newest sample is older than this is a backlog. */
@@ -16,8 +16,7 @@ interface Request {
 }
 
 export class Senders {
-  /** By replica, the arrivals of all its requests, and of those that came late. */
-  readonly #heardMs = new Map<string, readonly number[]>();
+  /** By replica, the arrivals of its requests that came late. */
   readonly #lateMs = new Map<string, readonly number[]>();
 
   constructor({ series, shownMs = (atMs) => atMs }: PairRun) {
@@ -37,8 +36,6 @@ export class Senders {
     }
     for (const [replica, own] of requests) {
       const ordered = [...own.values()].sort((a, b) => a.arrivedMs - b.arrivedMs);
-      const heardMs = ordered.map(({ arrivedMs }) => arrivedMs);
-      this.#heardMs.set(replica, heardMs);
       // Old stale markers alone do not show how late a sender is, because Prometheus backdates some.
       const timed = ordered.filter(
         ({ hasValue, arrivedMs, newestMs }) => hasValue || newestMs >= arrivedMs - BATCHES_MS,
@@ -47,17 +44,15 @@ export class Senders {
     }
   }
 
-  /** Checks that a sample is no part of catching up: its replica had no late request from shortly before it on. */
-  isFresh({ replica, arrivedMs }: Delivered, withinMs: number): boolean {
-    const isNear = (lateMs: number): boolean => lateMs > arrivedMs - RETRIES_MS && lateMs <= arrivedMs + withinMs;
-    return this.#lateMs.get(replica)?.some(isNear) !== true;
-  }
-
-  /** Returns for how long a stale marker may wait for the next scrape of a standby, which is 0 if all are silent. */
-  nextScrapeMs({ replica, arrivedMs }: Delivered, intervalMs: number): number {
-    const turnMs = intervalMs + BATCHES_MS;
-    const isRecent = (heardMs: number): boolean => heardMs >= arrivedMs - turnMs && heardMs <= arrivedMs + BATCHES_MS;
-    return [...this.#heardMs].some(([other, heardMs]) => other !== replica && heardMs.some(isRecent)) ? turnMs : 0;
+  /**
+   * Returns until when a sample may wait for older ones, which is -∞ unless its sender is catching up. That lasts for
+   * `RETRIES_MS` from each late request. An idle queue can send a fresh request just before the first of those.
+   */
+  mayWaitUntilMs({ replica, arrivedMs }: Delivered): number {
+    const lateMs = this.#lateMs.get(replica) ?? [];
+    if (!lateMs.some((atMs) => atMs > arrivedMs - RETRIES_MS && atMs <= arrivedMs + BATCHES_MS)) return -Infinity;
+    const lastMs = Math.max(...lateMs.filter((atMs) => atMs <= arrivedMs + RETRIES_MS));
+    return Math.min(arrivedMs, lastMs) + RETRIES_MS;
   }
 }
 

@@ -6,7 +6,7 @@ import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type StepOutcome, type TestRecord } from '../support/simulated-log.ts';
 import type { InputRecord } from './world/ingest.ts';
 import type { Random } from './world/random.ts';
-import type { Jump } from './world/world.ts';
+import type { Jump, World } from './world/world.ts';
 
 /** Describes how the log is consumed, which must not affect the output. */
 export interface Consumer {
@@ -37,8 +37,7 @@ export function roughConsumer(random: Random, input: readonly InputRecord[], jum
     steps: random.int(0, 3),
     how: random.pick<StepOutcome>(['dies', 'dies-after']),
   }));
-  for (const atMs of jump?.isRestarted === true ? [jump.fromMs, jump.untilMs] : [])
-    deaths.push({ atMs: T0 + atMs, steps: 0, how: 'dies' });
+  deaths.push(...restartsAt(jump));
   // The elector has to keep up with the senders, because its barriers are appended between their records.
   const isSpread = input.some(({ topic }) => topic === TOPICS.heartbeats);
   return {
@@ -48,6 +47,17 @@ export function roughConsumer(random: Random, input: readonly InputRecord[], jum
     hasLeaseStore: random.chance(0.8),
     work: { commitBytes: random.pick([2000, 65_536]), replayWindowMs: random.pick([1000, 20_000, 60_000]) },
   };
+}
+
+/** Returns the cheapest consumer of a world. It reads all at once, unless dedup appends to the log or a clock jumps. */
+export function cheapConsumer(rough: Consumer, { clusters, jump }: World): Consumer {
+  const mustKeepUp = jump !== undefined || clusters.some(({ shards }) => shards > 1);
+  return { ...SMOOTH, strideMs: mustKeepUp ? rough.strideMs : Infinity, deaths: restartsAt(jump) };
+}
+
+function restartsAt(jump: Jump | undefined): Consumer['deaths'] {
+  const timesMs = jump?.isRestarted === true ? [jump.fromMs, jump.untilMs] : [];
+  return timesMs.map((atMs) => ({ atMs: T0 + atMs, steps: 0, how: 'dies' }));
 }
 
 /** Appends the input stride by stride, and starts one instance after another until all of it is processed. */

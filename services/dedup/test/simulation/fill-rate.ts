@@ -1,6 +1,7 @@
 // Above the floor, quality is a rate: the share of the tracker's holes that could be filled, and were.
 import type { PairRun, SeriesRun } from '@tandem/testing';
 
+import { UNDECIDED_MS } from './judge.ts';
 import { idOf, type World } from './world/world.ts';
 
 export interface Holes {
@@ -33,14 +34,14 @@ export function isWeekly({ stories, jump }: World): boolean {
   return jump === undefined && faults.length <= 1 && faults.every((story) => WEEKLY.has(story));
 }
 
-export function holesOf({ clusters }: World, runs: readonly PairRun[]): Holes {
+export function holesOf({ clusters, durationMs }: World, runs: readonly PairRun[]): Holes {
   // One replica's scrape of these is no substitute for another's.
   const differing = clusters
     .flatMap(({ jobs }) => jobs)
     .filter(({ isOwn, series }) => isOwn === true || series.some(({ only }) => only !== undefined))
     .flatMap(({ series }) => series.map(idOf));
-  const all = runs.flatMap(({ series, untilMs }) =>
-    series.flatMap((one) => (differing.includes(one.name) ? [] : fillableHoles(one, untilMs))),
+  const all = runs.flatMap(({ series }) =>
+    series.flatMap((one) => (differing.includes(one.name) ? [] : fillableHoles(one, durationMs - UNDECIDED_MS))),
   );
   return { fillable: all.length, filled: all.filter(Boolean).length };
 }

@@ -3,12 +3,15 @@ import { FAR_AHEAD_MS } from '@tandem/prometheus/series';
 import type { Delivered, PairRun, SeriesRun } from '@tandem/testing';
 
 import { T0 } from '../support/pipeline.ts';
-import { type Delivery, UNDECIDED_MS } from './judge.ts';
+import type { Delivery } from './judge.ts';
 import type { Output } from './output.ts';
 import type { History } from './world/history.ts';
 import { arrivalsOf } from './world/jump.ts';
 import { COUNTER_GAIN } from './world/scrapes.ts';
 import { type Cluster, idOf, shiftAt, type World } from './world/world.ts';
+
+/** What arrives this shortly before the end may still wait for older samples. */
+const WAITING_MS = 80_000;
 
 /** Returns one run for each cluster. Strays belong to the one that their label names. */
 export function pairRunsOf(world: World, { truths, requests }: History, output: Output): readonly PairRun[] {
@@ -17,8 +20,9 @@ export function pairRunsOf(world: World, { truths, requests }: History, output: 
     const truth = truths.get(name);
     if (truth === undefined) return [];
     const elections = output.elections.filter(({ cluster }) => name.startsWith(`${cluster}/`));
+    // A single sender has neither a name nor an election.
     const isElected = ({ replica, arrivedMs }: Delivery): boolean =>
-      elections.findLast(({ trueMs }) => trueMs - T0 <= arrivedMs)?.replica === replica;
+      (elections.findLast(({ trueMs }) => trueMs - T0 <= arrivedMs)?.replica ?? '') === replica;
     const stored = (output.series.get(name) ?? []).map((sample) => ({ ...sample, storedMs: sample.earliestMs }));
     // A request in the millisecond of an election may have come before it or after it. This tracker does as Tandem did.
     const wasElectedThen = (sample: Delivery): boolean =>
@@ -57,8 +61,7 @@ export function pairRunsOf(world: World, { truths, requests }: History, output: 
     series: jobs.flatMap(({ job, ids }) =>
       ids.filter((id) => id.startsWith(`${cluster.name}/`)).flatMap((id) => seriesOf(id, job)),
     ),
-    untilMs: world.durationMs - UNDECIDED_MS,
-    endMs: world.durationMs,
+    untilMs: world.durationMs - WAITING_MS,
     clocksApartMs: clocksApartMs(cluster),
     shownMs: (atMs) => shownMs.get(atMs) ?? atMs,
   }));

@@ -1,7 +1,7 @@
 // What is promised about a whole run, beside the promise for each series.
 import { isDeepStrictEqual } from 'node:util';
 
-import { readHeader, rejectRecord } from '@tandem/records';
+import { rejectRecord } from '@tandem/records';
 
 import { ledgerOf } from '../support/ledger.ts';
 import { SETTINGS, TOPICS } from '../support/pipeline.ts';
@@ -26,11 +26,6 @@ const FRESH_MS = 30_000;
 /** Dedup holds the watermark back only for series that are scraped at least this often. */
 const SLOW_MS = 60_000;
 
-/** Checks whether the guard has made some stream plain. */
-export function wentPlain(storage: SimulatedStorage): boolean {
-  return recordsOf(storage, TOPICS.clusters).some(({ headers }) => readHeader(headers, 'plainUntilMs') !== undefined);
-}
-
 /** The same log gives the same bytes for each key, whatever the batching and crashes. */
 export function* checkReplay(rough: SimulatedStorage, smooth: SimulatedStorage): Iterable<Violation> {
   for (const topic of [TOPICS.deduped, TOPICS.elections]) {
@@ -50,12 +45,12 @@ export function* checkReplay(rough: SimulatedStorage, smooth: SimulatedStorage):
 /** Both runs have the same ledger, it counts what came in and went out, and it balances. */
 export async function checkLedger(
   rough: SimulatedStorage,
-  smooth: SimulatedStorage,
+  smooth: SimulatedStorage | undefined,
   { requests }: History,
   { series }: Output,
 ): Promise<readonly Violation[]> {
   const rows = await ledgerOf(rough);
-  const expected = await ledgerOf(smooth);
+  const expected = smooth === undefined ? rows : await ledgerOf(smooth);
   const at = (rows.length > expected.length ? rows : expected).findIndex(
     (_, i) => !isDeepStrictEqual(rows[i], expected[i]),
   );
@@ -100,7 +95,7 @@ export function* checkHealthy(world: World, { truths }: History, output: Output)
     yield { rule: 'needless-election', detail: `${replica} of ${cluster} was elected for ${reason}` };
   for (const [series, samples] of output.series) {
     const isFresh = truths.get(series)?.deliveries.every((each) => each.arrivedMs - each.timestampMs < FRESH_MS);
-    // After an election, dedup may emit a slow series' first sample from the new replica behind the watermark (SPEC.md, W2).
+    // After an election, dedup may emit a slow series' first sample from the new replica behind the watermark.
     const isSlowFill = (at: number): boolean =>
       samples[at]?.epoch !== samples[at - 1]?.epoch &&
       (samples[at + 1]?.timestampMs ?? Infinity) - (samples[at]?.timestampMs ?? 0) > SLOW_MS;

@@ -15,8 +15,6 @@ export interface Delivery extends Sample {
   readonly scrapedMs?: number;
   /** Whether a clock that had jumped ahead stamped it. */
   readonly hasJumped?: boolean;
-  /** Whether it is a stale marker of a scrape that succeeded, so that its series had really gone. */
-  readonly isGone?: boolean;
   /** When the first part of its scrape arrived. */
   readonly beganMs?: number;
   /** Whether a part of its scrape came too late, or never. */
@@ -44,20 +42,16 @@ export interface Emitted extends Sample {
 }
 
 export interface Breach {
-  readonly rule: 'gap' | 'stop' | 'false-end' | 'no-end' | 'order' | 'invented' | 'double' | 'false-reset';
+  readonly rule: 'gap' | 'stop' | 'no-end' | 'order' | 'invented' | 'double' | 'false-reset';
   /** The timestamp at which it begins. */
   readonly timestampMs: number;
   readonly detail: string;
-  /** For a gap or an end, the samples that could have prevented it. */
-  readonly passedOver?: readonly Delivery[];
 }
 
 /** The allowance for jitter, as a share of each distance. */
 const TOLERANCE = 0.05;
 /** A sample is in time for this long after the one that ends the gap, if its replica was sending when the gap began. */
 const IN_TIME_MS = 10_000;
-/** The end of a target waits this long for a replica that has not ended it. */
-const END_WAITS_MS = 30_000;
 /** A replica is sending if one of its requests arrived this recently. */
 const SENDING_MS = 30_000;
 /** A series whose output does not show its interval yet may miss this much, plus two intervals. */
@@ -97,7 +91,7 @@ export function judgeSeries(truth: SeriesTruth, output: readonly Emitted[]): rea
   return [...judgeOrder(truth, traced), ...doubles];
 }
 
-/** Returns every gap and wrong end of a target, given one sample of each of its scrapes. */
+/** Returns every gap and missing end of a target, given one sample of each of its scrapes. */
 export function judgeTarget(truth: SeriesTruth, output: readonly Emitted[]): readonly Breach[] {
   const stretches = stretchesOf(truth, trace(truth, output));
   return stretches.flatMap((stretch) => judgeEnd(truth, stretch) ?? judgeGap(truth, stretch) ?? []);
@@ -201,33 +195,13 @@ function judgeDouble({ from, to }: Stretch): Breach | undefined {
   return { rule: 'double', timestampMs: to.timestampMs, detail: `${text(to)} repeats ${text(from)}` };
 }
 
-/** A series does not end while a replica has it, and ends when all have ended it. */
+/** A series ends when all replicas have ended it. */
 function judgeEnd(truth: SeriesTruth, stretch: Stretch): Breach | undefined {
   const { from, to, isPromised } = stretch;
-  if (from === undefined || from.stale || !isPromised || to?.outOfOrder === true) return undefined;
+  if (from === undefined || from.stale || !isPromised || to?.stale === true || to?.outOfOrder === true)
+    return undefined;
   const { longestMs } = truth.interval;
   const { timestampMs } = from;
-  if (to?.stale === true) {
-    if (to.sources.some(({ isGone }) => isGone === true)) return undefined;
-    const earliestMs = (longestMs / 2) * (1 + TOLERANCE);
-    const latestMs = 1.5 * shownMs(truth, timestampMs) * (1 - TOLERANCE);
-    const hadEnded = ({ replica }: Delivery): boolean =>
-      truth.deliveries.some(
-        (each) =>
-          each.replica === replica &&
-          each.stale &&
-          each.timestampMs > timestampMs - longestMs &&
-          each.timestampMs <= to.timestampMs + longestMs,
-      );
-    const knownMs = (to.sources[0]?.arrivedMs ?? Infinity) + END_WAITS_MS;
-    const passedOver = usable(truth, stretch, timestampMs + earliestMs, timestampMs + latestMs).filter(
-      (each) => each.arrivedMs <= knownMs && !hadEnded(each),
-    );
-    const [next] = passedOver;
-    return (
-      next && { rule: 'false-end', timestampMs, detail: `${text(to)} ends it, despite ${delivered(next)}`, passedOver }
-    );
-  }
   const untilMs = to?.timestampMs ?? Infinity;
   if (untilMs - timestampMs <= widestGapMs(truth)) return undefined;
   const newest = new Map<string, Delivery>();
@@ -265,7 +239,7 @@ function judgeGap(truth: SeriesTruth, stretch: Stretch): Breach | undefined {
   const detail = `nothing between ${from ? text(from) : 'the start'} and ${to ? text(to) : 'the end'}`;
   const timestampMs = from?.timestampMs ?? first.timestampMs;
   const rule = to === undefined ? 'stop' : 'gap';
-  return { rule, timestampMs, detail: `${detail}, despite ${delivered(first)}`, passedOver: missed };
+  return { rule, timestampMs, detail: `${detail}, despite ${delivered(first)}` };
 }
 
 /**

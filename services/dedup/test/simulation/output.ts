@@ -72,18 +72,19 @@ export function outputOf(storage: SimulatedStorage): Output {
 }
 
 /**
- * Returns the time of the record of `samples` that caused each record of `deduped`. One that continues a target after an
- * election does not name it, and lies between its neighbours.
+ * Returns the time of the record of `samples` that caused each record of `deduped`. One that has a reason and no `fill`
+ * does not name it, and lies between its neighbours. None has come out before the one that it follows.
  */
 function decisionTimes(storage: SimulatedStorage, partition: number): ReadonlyMap<LogRecord, Decided> {
   const arrivals = new Map(storage.records(TOPICS.samples, partition).map((each) => [each.offset, trueMsOf(each)]));
   const records = storage.records(TOPICS.deduped, partition);
-  const named = records.map(({ headers: { fill, reason = 'lacking', 'source-offset': source } }) => {
-    const offset = fill ?? (['lacking', 'orphan'].includes(reason) ? source : undefined);
-    return offset === undefined ? undefined : (arrivals.get(Number(offset)) ?? NaN) - T0;
+  const earliest: number[] = [];
+  const named = records.map(({ headers: { fill, reason, 'source-offset': source } }) => {
+    const offset = fill ?? (reason === undefined ? source : undefined);
+    const causeMs = offset === undefined ? 0 : (arrivals.get(Number(offset)) ?? NaN) - T0;
+    earliest.push(Math.max(earliest.at(-1) ?? 0, causeMs));
+    return offset === undefined ? undefined : earliest.at(-1);
   });
-  let earlierMs = 0;
-  const earliest = named.map((atMs) => (earlierMs = atMs ?? earlierMs));
   let laterMs = Math.max(...arrivals.values()) - T0;
   const latest = named
     .toReversed()

@@ -1,12 +1,20 @@
 // Applies the judges to every series and target of a world.
 import type { Violation } from './invariants.ts';
-import { type Delivery, judgeSeries, judgeTarget, UNDECIDED_MS } from './judge.ts';
+import { type Delivery, type Emitted, judgeSeries, judgeTarget, UNDECIDED_MS } from './judge.ts';
 import type { Output } from './output.ts';
 import { askIncrease, askInstant, askLive, type TargetData } from './queries.ts';
 import type { History } from './world/history.ts';
 import { type Cluster, idOf, type Job, type Series, type World } from './world/world.ts';
 
-export function* checkPromises(world: World, history: History, output: Output): Iterable<Violation> {
+/** The samples of each series, with the log time at which each came out. */
+export type Stream = ReadonlyMap<string, readonly (Emitted & { readonly decidedMs: number })[]>;
+
+/** The output of dedup, or that of the plain tracker. */
+interface Judged extends Pick<Output, 'elections'> {
+  readonly series: Stream;
+}
+
+export function* checkPromises(world: World, history: History, output: Judged): Iterable<Violation> {
   for (const [series, truth] of history.truths) {
     for (const breach of judgeSeries(truth, output.series.get(series) ?? [])) yield { ...breach, series };
   }
@@ -14,23 +22,23 @@ export function* checkPromises(world: World, history: History, output: Output): 
     if (!history.truths.has(series)) yield { rule: 'invented', detail: `no replica has the series ${series}` };
   }
   for (const cluster of world.clusters) {
-    for (const job of cluster.jobs.filter((each) => world.fillsNewTargets || isKnownToAll(each, cluster))) {
+    for (const job of cluster.jobs) {
       const up: Series = { name: 'up', cluster: cluster.name, job: job.name, absences: [] };
       const own = job.series.filter((series) => series.cluster === cluster.name);
-      for (const target of [[up], own]) yield* checkScrapes(job, target, history, output);
+      for (const target of isSkipped(job, cluster) ? [] : [[up], own])
+        yield* checkScrapes(job, target, history, output);
       if (job.stamps === undefined) yield* checkQueries(world, cluster, own, history, output);
     }
   }
 }
 
-/** Nothing is promised of a target that a replica never has, unless the standby may add it. */
-function isKnownToAll({ name }: Job, { replicas }: Cluster): boolean {
-  const faults = replicas.flatMap((replica) => replica.faults);
-  return !faults.some(({ kind, job, untilMs }) => kind === 'skipped' && job === name && untilMs === Infinity);
+/** Scrapes that a live replica skips are not filled, and neither is a target that it never has. */
+function isSkipped({ name }: Job, { replicas }: Cluster): boolean {
+  return replicas.some(({ faults }) => faults.some(({ kind, job }) => kind === 'skipped' && job === name));
 }
 
 /** The promise of no gap. A target's scrapes are judged like the samples of a series, with the value of its counter. */
-function* checkScrapes(job: Job, target: readonly Series[], history: History, output: Output) {
+function* checkScrapes(job: Job, target: readonly Series[], history: History, output: Judged) {
   const ids = target.map(idOf);
   const [series = ''] = ids;
   const truth = history.truths.get(series);
@@ -74,7 +82,7 @@ function scrapesOf<
   return [...scrapes.values()];
 }
 
-function* checkQueries(world: World, cluster: Cluster, target: readonly Series[], history: History, output: Output) {
+function* checkQueries(world: World, cluster: Cluster, target: readonly Series[], history: History, output: Judged) {
   const [series = ''] = target.map(idOf);
   const interval = history.truths.get(series)?.interval;
   if (interval === undefined) return;

@@ -21,7 +21,7 @@ export interface TargetData {
 }
 
 export interface WrongAnswer {
-  readonly rule: 'query' | 'live-query';
+  readonly rule: 'query' | 'increase' | 'live-query';
   readonly timestampMs: number;
   readonly detail: string;
 }
@@ -81,25 +81,14 @@ export function askInstant(target: TargetData): WrongAnswer | undefined {
 }
 
 /** Returns the first step of a counter in the output that is larger than `increase` on any replica. */
-export function askIncrease({ sent, output }: TargetData, elected: readonly string[]): WrongAnswer | undefined {
+export function askIncrease({ output }: TargetData, elected: readonly string[]): WrongAnswer | undefined {
   const points = (output.get('requests_total') ?? [])
     .filter(({ stale }) => !stale)
     .sort((x, y) => x.timestampMs - y.timestampMs);
-  const { replica = '', decidedMs = 0 } = points[0] ?? {};
-  const isOther = (each: Delivery): boolean => each.replica !== replica && !each.stale && each.arrivedMs <= decidedMs;
-  const wasAlone =
-    replica !== elected[0] &&
-    new Set(
-      sent
-        .get('requests_total')
-        ?.filter(isOther)
-        .map((each) => each.timestampMs),
-    ).size < 2;
   const leaps = points.filter(({ value }, at) => Math.abs(value - (points[at - 1]?.value ?? value)) > LEAP);
-  // A target that differs by replica has to leap at each election after the first, and where it leaves a standby that
-  // filled it before another copy had two samples to compare.
-  const leap = leaps[elected.length - 1 + Number(wasAlone)];
-  return leap && { rule: 'query', timestampMs: leap.timestampMs, detail: `increase(…) leaps at ${leap.value}` };
+  // A target that differs by replica has to leap at each election after the first.
+  const leap = leaps[elected.length - 1];
+  return leap && { rule: 'increase', timestampMs: leap.timestampMs, detail: `increase(…) leaps at ${leap.value}` };
 }
 
 /**

@@ -3,11 +3,11 @@ import { clusterIdOf } from '@tandem/records';
 import type { DedupSettings } from '../../src/index.ts';
 import { SETTINGS } from '../support/pipeline.ts';
 import { SimulatedStorage } from '../support/simulated-log.ts';
-import { consume, type Consumer, replay, roughConsumer } from './consumer.ts';
+import { cheapConsumer, consume, type Consumer, replay, roughConsumer } from './consumer.ts';
 import { isWeekly } from './fill-rate.ts';
-import { checkLedger, checkReplay, type Violation, wentPlain } from './invariants.ts';
+import { checkLedger, checkReplay, type Violation } from './invariants.ts';
 import { type Output, outputOf } from './output.ts';
-import { type Verdict, verdictOf } from './verdict.ts';
+import { isGap, type Verdict, verdictOf } from './verdict.ts';
 import { type History, historyOf } from './world/history.ts';
 import { inputOf } from './world/ingest.ts';
 import { makeWorld } from './world/make-world.ts';
@@ -15,55 +15,65 @@ import { Random } from './world/random.ts';
 import { IDLE_MS } from './world/stories.ts';
 import { TENANT, type World } from './world/world.ts';
 
+const UNJUDGED = {
+  lapses: [],
+  trackerLapses: [],
+  holes: { fillable: 0, filled: 0 },
+  overtaken: { samples: 0, kept: 0 },
+};
+
 export interface Simulation extends Verdict {
   readonly world: World;
   readonly history: History;
   readonly consumer: Consumer;
-  /** The output of the rough consumer. */
   readonly output: Output;
-  /** Whether the guard has fired. */
-  readonly wentPlain: boolean;
+}
+
+export interface SimulationOptions {
+  /** Whether to leave out the crashes of dedup, and the replay with which they are compared. */
+  readonly isQuick?: boolean;
 }
 
 /** Runs dedup on the world of a seed with a rough consumer, replays the log with a smooth one, and judges both. */
-export async function simulate(seed: number, changes: Partial<DedupSettings> = {}): Promise<Simulation> {
+export async function simulate(seed: number, { isQuick = false }: SimulationOptions = {}): Promise<Simulation> {
   const world = makeWorld(seed);
   const history = historyOf(world);
   const input = inputOf(world, history.requests);
-  const consumer = roughConsumer(new Random(seed ^ 0xc0de), input, world.jump);
-  const settings = { ...settingsOf(world), ...changes };
-  const rough = new SimulatedStorage(world.partitions);
-  if (world.jump !== undefined) rough.clock = { timestampMs: 0 };
+  const rough = roughConsumer(new Random(seed ^ 0xc0de), input, world.jump);
+  const consumer = isQuick ? cheapConsumer(rough, world) : rough;
+  const settings = settingsOf(world);
+  const storage = new SimulatedStorage(world.partitions);
+  if (world.jump !== undefined) storage.clock = { timestampMs: 0 };
   try {
-    await consume(rough, input, settings, consumer);
-    const smooth = await replay(rough, settings);
-    const output = outputOf(rough);
-    const ofLog = [...checkReplay(rough, smooth), ...(await checkLedger(rough, smooth, history, output))];
-    const isPlain = wentPlain(rough);
-    if (isPlain && isWeekly(world)) ofLog.push({ rule: 'guard', detail: 'a stream went plain in a weekly event' });
-    return { world, history, consumer, output, wentPlain: isPlain, ...verdictOf(world, history, output, ofLog) };
+    await consume(storage, input, settings, consumer);
+    const smooth = isQuick ? undefined : await replay(storage, settings);
+    const output = outputOf(storage);
+    const ofReplay = smooth === undefined ? [] : checkReplay(storage, smooth);
+    const ofLog = [...ofReplay, ...(await checkLedger(storage, smooth, history, output))];
+    return { world, history, consumer, output, ...verdictOf(world, history, output, ofLog) };
   } catch (error) {
     const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const output = { series: new Map(), watermarks: [], elections: [] };
-    const holes = { fillable: 0, filled: 0 };
-    const violations = [{ rule: 'error', detail }];
-    return { world, history, consumer, output, wentPlain: false, violations, lapses: [], holes };
+    return { world, history, consumer, output, ...UNJUDGED, violations: [{ rule: 'error', detail }] };
   }
 }
 
-/** Returns what fails a world of the tests. In a weekly one, the merge must also do all that it promises. */
-export function failuresOf({ world, violations, lapses }: Simulation): readonly Violation[] {
-  return isWeekly(world) ? [...violations, ...lapses] : violations;
+/**
+ * Returns what fails a world of the tests. A weekly one must also have no gap, and no other kind of lapse that the
+ * tracker is free of.
+ */
+export function failuresOf({ world, violations, lapses, trackerLapses }: Simulation): readonly Violation[] {
+  const counts = ({ rule }: Violation): boolean => isGap(rule) || !trackerLapses.some((other) => other.rule === rule);
+  return isWeekly(world) ? [...violations, ...lapses.filter(counts)] : violations;
 }
 
-function settingsOf({ clusters, fillsNewTargets }: World): DedupSettings {
+function settingsOf({ clusters }: World): DedupSettings {
   const overrides = clusters
     .filter(({ allowsOutOfOrder }) => allowsOutOfOrder)
     .map(({ name }) => ({ tenant: TENANT, cluster: clusterIdOf(TENANT, name), rule: 'pass' as const }));
   return {
     ...SETTINGS,
     elections: { ...SETTINGS.elections, idleTimeoutMs: IDLE_MS, forgetAfterMs: 2 * IDLE_MS },
-    fill: { enabled: true, up: 'leader', newTargets: fillsNewTargets },
     outOfOrder: { ...SETTINGS.outOfOrder, overrides },
     spread: clusters
       .filter(({ shards }) => shards > 1)

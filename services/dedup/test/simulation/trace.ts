@@ -54,8 +54,8 @@ function jobText({ name, intervalMs, stamps, series }: Job): string {
   return `    ${name} every ${intervalMs / 1000}${own}${absences.join('')}`;
 }
 
-function replicaText({ name, agent, queues, hasDelayedQueue, faults }: Replica): string {
-  return `    ${name}: ${agent}, ${queues}${hasDelayedQueue ? '+1' : ''} queues, ${faults.map(faultText).join(', ')}`;
+function replicaText({ name, agent, queues, sharesBacklog, hasDelayedQueue, faults }: Replica): string {
+  return `    ${name || 'sender'}: ${agent}, ${queues}${hasDelayedQueue ? '+1' : ''} queues${sharesBacklog ? ' with one backlog' : ''}, ${faults.map(faultText).join(', ')}`;
 }
 
 function faultText(fault: Fault): string {

@@ -45,8 +45,8 @@ describe.each([
     ['missing', 'the loss of every other scrape', (samples) => samples.filter((_, index) => index % 2 === 0)],
     [
       'delayed',
-      'samples that wait for 20 s',
-      inCounter((samples) => samples.map((one) => ({ ...one, earliestMs: one.earliestMs + 20_000 }))),
+      'samples that wait for 2 s',
+      inCounter((samples) => samples.map((one) => ({ ...one, earliestMs: one.earliestMs + 2000 }))),
     ],
     ['missing', 'a lost series', inCounter(() => [])],
     ['doubled', 'a doubled series', inCounter((samples) => samples.flatMap((one) => [one, one]))],

@@ -6,6 +6,7 @@ import { pairRunsOf } from './floor.ts';
 import { checkHealthy, checkWatermarks, type Violation } from './invariants.ts';
 import type { Output } from './output.ts';
 import { checkPromises } from './promises.ts';
+import { type Overtaken, overtakenOf, trackerStreamOf } from './tracker.ts';
 import type { History } from './world/history.ts';
 import type { World } from './world/world.ts';
 
@@ -14,20 +15,27 @@ export interface Verdict {
   /** Where the output is no worse than the tracker's, but could have been better. */
   readonly lapses: readonly Violation[];
   readonly holes: Holes;
+  readonly overtaken: Overtaken;
+  /** The lapses of the plain tracker. They are looked for only in a weekly world. */
+  readonly trackerLapses: readonly Violation[];
 }
 
 /** These findings are about what the merge adds. */
 const ABOVE_FLOOR = new Set([
   'gap',
   'stop',
-  'false-end',
   'no-end',
   'query',
+  'increase',
   'live-query',
   'double',
   'false-reset',
   'needless-election',
 ]);
+
+export function isGap(rule: string): boolean {
+  return rule === 'gap' || rule === 'stop';
+}
 
 /** @param ofLog what the checks of the replay and the ledger have found, which need more than the output */
 export function verdictOf(world: World, history: History, output: Output, ofLog: readonly Violation[] = []): Verdict {
@@ -45,5 +53,9 @@ export function verdictOf(world: World, history: History, output: Output, ofLog:
     violations: [...runs.flatMap(judgeFloor), ...findings.filter((finding) => !isLapse(finding))],
     lapses: findings.filter(isLapse),
     holes: holesOf(world, runs),
+    overtaken: overtakenOf(runs),
+    trackerLapses: isWeekly(world)
+      ? [...checkPromises(world, history, { elections: output.elections, series: trackerStreamOf(runs) })]
+      : [],
   };
 }

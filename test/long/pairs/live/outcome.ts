@@ -23,15 +23,17 @@ export interface LiveOutcome {
 }
 
 const WINDOW_INTERVALS = 4;
-/** What arrives this shortly before the end may still wait: a stale marker for 15 s and a standby's next scrape. */
+/** What arrives this shortly before the end may still be on its way. */
 const UNDECIDED_MS = 60_000;
+/** The commits of dedup and forward, and the request to the store, may take this long on a busy machine. */
+const COMMIT_MS = 5000;
 
 export function liveOutcomeOf(run: LiveRun): LiveOutcome {
   const { event, senderVersion, watched, history } = run;
   const series = seriesOf(run);
   const counters = series.filter(({ isCounter }) => isCounter);
   const windowMs = WINDOW_INTERVALS * event.intervalMs;
-  const findings = judgeFloor({ series, untilMs: watched.toMs - UNDECIDED_MS }).map(floorText);
+  const findings = judgeFloor({ series, untilMs: watched.toMs - UNDECIDED_MS, commitMs: COMMIT_MS }).map(floorText);
   if (counters.length !== INSTANCES.length)
     findings.push(`the pair sent ${counters.length} of ${INSTANCES.length} counters`);
   if (history.elections.findLast(({ sinceMs }) => sinceMs <= watched.fromMs)?.replica !== 'a')

@@ -8,6 +8,7 @@ import {
   heartbeatRecord,
   type SamplesHeaders,
   shardKey,
+  unpairedKey,
 } from '@tandem/records';
 import {
   compress,
@@ -57,8 +58,10 @@ export function inputOf(world: World, requests: readonly Request[]): readonly In
     const isResuming = resumedAtMs.some((atMs) => request.atMs >= atMs && request.atMs < atMs + RESUMING_MS);
     for (const { cluster, headers, body } of partsOf(request, shardsOf, isResuming, arrivalsMs[at] ?? NaN)) {
       const { shard } = headers;
-      const key = shard === undefined ? clusterKey(TENANT, cluster) : shardKey(TENANT, cluster, shard);
-      append(TOPICS.samples, key, request.atMs, { value: compress(body), headers: encodeSamplesHeaders(headers) });
+      append(TOPICS.samples, keyOf(headers), request.atMs, {
+        value: compress(body),
+        headers: encodeSamplesHeaders(headers),
+      });
       if (shard === undefined) continue;
       const dueMs = (Math.floor(request.atMs / HEARTBEAT_EVERY_MS) + 1) * HEARTBEAT_EVERY_MS;
       const name = `${cluster} ${request.replica.name} ${dueMs}`;
@@ -96,6 +99,11 @@ function ticksOf({ durationMs, jump }: World): readonly number[] {
   return [...usualMs, ...stepsMs.flatMap((atMs) => [atMs - 500, atMs + 500])];
 }
 
+function keyOf({ pair, shard }: SamplesHeaders): Uint8Array {
+  if (pair === undefined) return unpairedKey(TENANT, 0);
+  return shard === undefined ? clusterKey(TENANT, pair.cluster) : shardKey(TENANT, pair.cluster, shard);
+}
+
 interface Part {
   readonly cluster: string;
   readonly headers: SamplesHeaders;
@@ -130,12 +138,10 @@ function partsOf(
     if (key.kind !== 'pair') throw new Error('cannot ingest a request: a series belongs to no pair');
     const { minTimestampMs = 0, maxTimestampMs = 0, samples, downTargets, upSamples, downSamples } = summary;
     const runs = targetRuns(protocol, body, '__replica__');
-    // An older ingest lists no targets.
-    const listed = request.atMs % 4 > 0 ? formatRuns(runs, minTimestampMs) : undefined;
     const headers: SamplesHeaders = {
-      ...listed,
+      ...formatRuns(runs, minTimestampMs),
       tenant: TENANT,
-      pair: { cluster: key.cluster, replica: key.replica },
+      ...(key.replica !== '' && { pair: { cluster: key.cluster, replica: key.replica } }),
       protocol: protocol === 'v1' ? '1.0' : '2.0',
       span: { minTimestampMs, maxTimestampMs },
       receivedAtMs: T0 + arrivedMs,
@@ -160,7 +166,7 @@ function bodyOf({ replica, samples }: Request): readonly SeriesInput[] {
       entries.set(series, (entry = []));
       const labels = [
         { name: '__name__', value: series.name },
-        { name: '__replica__', value: replica.name },
+        ...(replica.name === '' ? [] : [{ name: '__replica__', value: replica.name }]),
         { name: 'cluster', value: series.cluster },
         { name: 'instance', value: 'host' },
         { name: 'job', value: series.job },

@@ -4,9 +4,9 @@ import type { Request } from './queues.ts';
 import type { Random } from './random.ts';
 import { isWithin, type Jump } from './world.ts';
 
-/** The worlds below this seed have right clocks, so that those of the fixed seeds stay what they are. */
-export const FIRST_JUMP_SEED = 1_000_003;
-export const JUMP_EVERY = 4;
+/** The worlds below this seed have right clocks. */
+const FIRST_JUMP_SEED = 1_000_003;
+const JUMP_EVERY = 4;
 const SIZES_S = [5, 20, 45, 100, 300, 3600, 86_400, 3 * 86_400] as const;
 
 /** Draws the jump of some worlds, around the time of its stories. */

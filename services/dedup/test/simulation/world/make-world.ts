@@ -25,7 +25,7 @@ export function makeWorld(seed: number): World {
   const stage = (): Stage => {
     const { replicas, jobs } = cluster;
     const victim = random.chance(0.7) ? replicas[0] : random.pick(replicas);
-    const other = victim === replicas[1] ? replicas[0] : replicas[1];
+    const other = victim === replicas[1] ? replicas[0] : (replicas[1] ?? victim);
     return { random, cluster, outages, victim, other, job: random.pick(jobs), atMs: beginMs + random.int(0, 60_000) };
   };
   const choices = Object.entries(STORIES);
@@ -50,8 +50,19 @@ export function makeWorld(seed: number): World {
   const twisted = twist(new Random(seed ^ 0x7157), cluster, beginMs);
   const jump = jumpOf(seed, new Random(seed ^ 0xc10c), beginMs, stories.includes('clock-jump'));
   durationMs = Math.max(durationMs, (jump?.untilMs ?? 0) + 60_000 + QUIET_END_MS);
-  const fillsNewTargets = stories.includes('unknown-target') && twisted !== 'own-target';
-  return { seed, stories, twist: twisted, durationMs, partitions, clusters, outages, jump, fillsNewTargets };
+  const single = singleBeside(cluster, new Random(seed ^ 0x5010));
+  if (single !== undefined) clusters.push(single);
+  return { seed, stories, twist: twisted, durationMs, partitions, clusters, outages, jump };
+}
+
+/** Returns a sender without a replica label that is cut off whenever the first replica is, if that ever happens. */
+function singleBeside({ replicas }: Cluster, random: Random): Cluster | undefined {
+  const cuts = replicas[0].faults.filter(({ kind }) => kind === 'cut');
+  if (cuts.length === 0) return undefined;
+  const sender = replicaOf(random, '', random.pick(['prometheus', 'vmagent', 'vmagent']), 0);
+  const job = jobOf(random, 'single', 'j0', random.pick([10_000, 15_000, 30_000]), false);
+  const replica = { ...sender, faults: [...sender.faults, ...cuts] };
+  return { name: 'single', shards: 1, allowsOutOfOrder: false, jobs: [job], replicas: [replica], commands: [] };
 }
 
 /** A pinned replica's timestamps come out even if they are far ahead, so that is outside the promise. */
@@ -113,12 +124,17 @@ function stampsOf(random: Random, intervalMs: number): OwnStamps {
 }
 
 function replicaOf(random: Random, name: string, agent: Replica['agent'], startMs: number): Replica {
+  const protocol = agent === 'prometheus' && random.chance(0.3) ? 'v2' : 'v1';
+  const queues = random.pick([1, 1, 1, 2, 3]);
+  const hasDelayedQueue = random.chance(0.4);
+  const sharesBacklog = agent === 'vmagent' && !hasDelayedQueue;
   return {
     name,
     agent,
-    protocol: agent === 'prometheus' && random.chance(0.3) ? 'v2' : 'v1',
-    queues: random.pick([1, 1, 1, 2, 3]),
-    hasDelayedQueue: random.chance(0.4),
+    protocol,
+    queues: sharesBacklog ? 2 * queues : queues,
+    sharesBacklog,
+    hasDelayedQueue,
     deadlineMs: random.pick([2000, 5000, 5000]),
     maxSamples: random.pick([20, 100, 500]),
     retries: random.pick([0, 0, 0.03]),

@@ -1,6 +1,15 @@
 import type { Random } from './random.ts';
 import type { Scraped } from './scrapes.ts';
-import { type Cluster, isWithin, type Replica, type Series, shiftAt, type TimeRange, type World } from './world.ts';
+import {
+  type Cluster,
+  type Fault,
+  isWithin,
+  type Replica,
+  type Series,
+  shiftAt,
+  type TimeRange,
+  type World,
+} from './world.ts';
 
 /** A remote write request as it reaches the log. */
 export interface Request {
@@ -13,7 +22,11 @@ export interface Request {
 const MAX_QUEUE_LAG_MS = 8000;
 const MAX_BACKOFF_MS = 12_000;
 
-/** Sends a replica's samples through its queues. Each series keeps to one queue, and so stays in order. */
+/** A queue of vmagent doubles its pause between two tries, from the first of these to the second, and adds up to a tenth. */
+const FIRST_RETRY_MS = 1000;
+const MAX_RETRY_MS = 60_000;
+
+/** Sends a replica's samples through its queues. */
 export function send(
   world: World,
   cluster: Cluster,
@@ -21,6 +34,7 @@ export function send(
   samples: readonly Scraped[],
   random: Random,
 ): readonly Request[] {
+  if (replica.sharesBacklog) return drainShared(world, replica, samples, random);
   const queues = Array.from({ length: replica.queues + 1 }, (): Scraped[] => []);
   const delayed = new Set(cluster.jobs.flatMap(({ stamps, series }) => (stamps === undefined ? [] : series)));
   const places = new Map<Series, number>();
@@ -34,12 +48,11 @@ export function send(
   return queues.flatMap((queue) => drain(world, replica, queue, random));
 }
 
+/** Sends the series of one queue, which stay in order. */
 function drain(world: World, replica: Replica, queue: readonly Scraped[], random: Random): readonly Request[] {
-  const faults = (kind: string): Replica['faults'] => replica.faults.filter((fault) => fault.kind === kind);
-  const downs = faults('down');
-  const lags = faults('lag');
+  const lags = faultsOf(replica, 'lag');
   const backoffMs = random.int(0, random.pick([1000, MAX_BACKOFF_MS]));
-  const blocks = [...world.outages, ...faults('cut')].map((block) => ({
+  const blocks = [...world.outages, ...faultsOf(replica, 'cut')].map((block) => ({
     ...block,
     untilMs: block.untilMs + backoffMs,
   }));
@@ -50,12 +63,10 @@ function drain(world: World, replica: Replica, queue: readonly Scraped[], random
   let arrivedMs = 0;
   for (let first = queue[0]; first !== undefined; first = queue[next]) {
     const { scrapedMs } = first;
-    const diesMs = Math.min(world.durationMs, ...downs.map(({ fromMs }) => (fromMs > scrapedMs ? fromMs : Infinity)));
+    const diesMs = diesAfter(world, replica, scrapedMs);
     const closedMs = Math.max(freeMs, scrapedMs + random.int(replica.deadlineMs / 2, replica.deadlineMs));
     const from = next;
-    const takes = (sample?: Scraped): boolean => sample !== undefined && sample.scrapedMs <= Math.min(closedMs, diesMs);
-    do next++;
-    while (next - from < replica.maxSamples && takes(queue[next]));
+    next = batchEnd(replica, queue, from, Math.min(closedMs, diesMs));
     for (const [i, samples] of partsOf(replica, queue.slice(from, next), random).entries()) {
       const lagMs = ownLagMs + shiftAt(lags, closedMs);
       const atMs = unblocked(blocks, Math.max(arrivedMs, closedMs + lagMs) + random.int(2, i === 0 ? 50 : 2000));
@@ -70,6 +81,59 @@ function drain(world: World, replica: Replica, queue: readonly Scraped[], random
     }
   }
   return requests;
+}
+
+/**
+ * Gives each request to the queue that is free first. In an outage each queue keeps one request, and pauses for longer
+ * and longer. The first to get through then sends the whole backlog, before the older requests of the others.
+ */
+function drainShared(world: World, replica: Replica, backlog: readonly Scraped[], random: Random): readonly Request[] {
+  const blocks = [...world.outages, ...faultsOf(replica, 'cut')];
+  const lags = faultsOf(replica, 'lag');
+  const requests: Request[] = [];
+  const freeMs = Array.from({ length: replica.queues }, () => 0);
+  let next = 0;
+  let readyMs = 0;
+  for (let first = backlog[0]; first !== undefined; first = backlog[next]) {
+    const diesMs = diesAfter(world, replica, first.scrapedMs);
+    const closedMs = first.scrapedMs + random.int(replica.deadlineMs / 2, replica.deadlineMs);
+    const from = next;
+    next = batchEnd(replica, backlog, from, Math.min(closedMs, diesMs));
+    for (const samples of partsOf(replica, backlog.slice(from, next), random)) {
+      readyMs = Math.min(diesMs, Math.max(readyMs + 50, closedMs + shiftAt(lags, closedMs)));
+      const earliestMs = Math.min(...freeMs);
+      const atMs = retried(blocks, Math.max(readyMs, earliestMs) + random.int(2, 50), random);
+      freeMs[freeMs.indexOf(earliestMs)] = Math.min(atMs, diesMs);
+      if (atMs >= diesMs) continue;
+      requests.push({ atMs, replica, samples });
+      const againMs = random.chance(replica.retries) ? retried(blocks, atMs + FIRST_RETRY_MS, random) : Infinity;
+      if (againMs < diesMs) requests.push({ atMs: againMs, replica, samples });
+    }
+  }
+  return requests;
+}
+
+/** Returns the first try of a vmagent's queue, from `atMs` on, that is in none of the ranges. */
+function retried(blocks: readonly TimeRange[], atMs: number, random: Random, pauseMs = FIRST_RETRY_MS): number {
+  if (!blocks.some((range) => isWithin(range, atMs))) return atMs;
+  return retried(blocks, atMs + pauseMs + random.int(0, pauseMs / 10), random, Math.min(2 * pauseMs, MAX_RETRY_MS));
+}
+
+function faultsOf({ faults }: Replica, kind: Fault['kind']): readonly Fault[] {
+  return faults.filter((fault) => fault.kind === kind);
+}
+
+/** Returns when the process that made a scrape stops. */
+function diesAfter({ durationMs }: World, replica: Replica, scrapedMs: number): number {
+  const stopsMs = faultsOf(replica, 'down').map(({ fromMs }) => (fromMs > scrapedMs ? fromMs : Infinity));
+  return Math.min(durationMs, ...stopsMs);
+}
+
+/** Returns the index after the last sample of a batch that begins at `from` and closes at `closedMs`. */
+function batchEnd({ maxSamples }: Replica, queue: readonly Scraped[], from: number, closedMs: number): number {
+  let end = from + 1;
+  while (end - from < maxSamples && (queue[end]?.scrapedMs ?? Infinity) <= closedMs) end++;
+  return end;
 }
 
 /** A vmagent sends `up` in another request than the stale markers of the same scrape. */

@@ -11,8 +11,6 @@ export interface Scraped {
   readonly scrapedMs: number;
   /** Whether the replica's clock had jumped ahead, and stamped it. */
   readonly hasJumped: boolean;
-  /** Whether it is a stale marker of a scrape that succeeded. */
-  readonly isGone: boolean;
   /** The number of times that the target had really reset its counters. */
   readonly resets: number;
 }
@@ -116,7 +114,6 @@ function scrapeJob(replica: Replica, job: Job, up: Series, visits: readonly Visi
         stale: Number.isNaN(value),
         scrapedMs: atMs,
         hasJumped,
-        isGone: Number.isNaN(value) && !has('failed'),
         resets: resets.length,
       });
     };

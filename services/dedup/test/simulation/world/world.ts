@@ -6,8 +6,6 @@ export interface World {
   readonly twist: string | undefined;
   readonly durationMs: number;
   readonly partitions: number;
-  /** The operator sets this where a replica lacks a target, unless some target has each replica's own counters. */
-  readonly fillsNewTargets: boolean;
   readonly clusters: readonly Cluster[];
   /** The times at which Tandem takes no requests. */
   readonly outages: readonly TimeRange[];
@@ -36,7 +34,8 @@ export interface Cluster {
   readonly shards: number;
   readonly allowsOutOfOrder: boolean;
   readonly jobs: readonly [Job, ...Job[]];
-  readonly replicas: readonly [Replica, Replica, ...Replica[]];
+  /** A single sender is the only one, and has no name. */
+  readonly replicas: readonly [Replica, ...Replica[]];
   readonly commands: Command[];
 }
 
@@ -90,6 +89,11 @@ export interface Replica {
   readonly agent: 'prometheus' | 'vmagent';
   readonly protocol: 'v1' | 'v2';
   readonly queues: number;
+  /**
+   * Whether its queues take turns at one backlog, as those of vmagent do, so that a series' samples can overtake each
+   * other. Otherwise each series keeps to one queue, as in Prometheus, and only different series do.
+   */
+  readonly sharesBacklog: boolean;
   /** Whether series with their own timestamps have one more queue to themselves. */
   readonly hasDelayedQueue: boolean;
   /** The longest that a sample waits for its request to fill. */
@@ -113,6 +117,10 @@ export interface Fault extends TimeRange {
   readonly byMs?: number;
   /** The only job that it affects. */
   readonly job?: string;
+}
+
+export function isSingle({ replicas }: Cluster): boolean {
+  return replicas.length === 1;
 }
 
 export function isWithin({ fromMs, untilMs }: TimeRange, atMs: number): boolean {
