@@ -1,19 +1,25 @@
 import { syncBuiltinESMExports } from 'node:module';
+import { getDefaultAutoSelectFamilyAttemptTimeout, setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import tls, { type ConnectionOptions, type TLSSocket } from 'node:tls';
 
-import { keepSlowAttempts } from './happy-eyeballs.ts';
 import { withServerName } from './server-name.ts';
 import { systemTrust } from './system-trust.ts';
+
+/**
+ * Node tries the addresses of a host in turn, and gives up on each but the last after this time. Its own 500 ms fail a
+ * distant host whose other address has no route. This outlasts one lost SYN, and fits the 2 s of `lease.redis.timeout`.
+ */
+const ATTEMPT_TIMEOUT_MS = 1500;
 
 /**
  * Sets how every client connects: to a host with several addresses, with a server name, and trusting the system's
  * certificates. Servers are not affected. Call this once in each thread that opens connections.
  *
- * Node has no settings for these, and the libraries and cloud SDKs do not pass options on to all their connections.
- * All of them end in `Socket.connect` and `tls.connect`, which are therefore wrapped.
+ * Node has no settings for the last two, and the libraries and cloud SDKs do not pass options on to all their
+ * connections. All of them end in `tls.connect`, which is therefore wrapped.
  */
 export function setUpDialing(): void {
-  keepSlowAttempts();
+  setDefaultAutoSelectFamilyAttemptTimeout(Math.max(ATTEMPT_TIMEOUT_MS, getDefaultAutoSelectFamilyAttemptTimeout()));
   const connect = tls.connect as (...args: unknown[]) => TLSSocket;
   const withTrust = systemTrust();
   tls.connect = (...args: unknown[]): TLSSocket => {

@@ -51,7 +51,7 @@ async function onSlowNetwork(script: string): Promise<unknown> {
   return JSON.parse(output);
 }
 
-test.concurrent('a host is reached if any of its addresses answers, however late', async () => {
+test.concurrent('a host is reached if one of its addresses answers, also after 700 ms', async () => {
   const [plain, secure] = await Promise.all([portOf(createServer(echo)), portOf(createTlsServer(keyPair, echo))]);
   const reached = ['near', 'far', 'far-twice', 'far-then-silent', 'silent-then-near', 'silent-then-far'];
   const result = await onSlowNetwork(`

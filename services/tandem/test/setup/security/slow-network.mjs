@@ -8,7 +8,7 @@ const NEAR = '127.0.0.1';
 const NO_ROUTE = '::1';
 const SILENT = ['127.0.9.1', '::ffff:127.0.9.2', '127.0.9.3'];
 const REFUSING = '127.0.8.1';
-const HANDSHAKE_MS = { [NEAR]: 0, '127.0.7.1': 400, '127.0.7.2': 1500, '127.0.7.3': 1500 };
+const HANDSHAKE_MS = { [NEAR]: 0, '127.0.7.1': 400, '127.0.7.2': 700, '127.0.7.3': 700 };
 const [, FAR, FARTHER, ALSO_FARTHER] = Object.keys(HANDSHAKE_MS);
 
 const HOSTS = {
@@ -17,7 +17,7 @@ const HOSTS = {
   'far.test': [FARTHER, NO_ROUTE],
   'far-twice.test': [FARTHER, ALSO_FARTHER, NO_ROUTE],
   'far-then-silent.test': [FARTHER, ...SILENT],
-  'silent-then-near.test': [...SILENT, NEAR],
+  'silent-then-near.test': [SILENT[1], NEAR],
   'silent-then-far.test': [NO_ROUTE, SILENT[0], REFUSING, FARTHER, SILENT[2]],
   'down.test': [REFUSING, NO_ROUTE],
 };
