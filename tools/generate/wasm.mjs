@@ -32,20 +32,14 @@ const MODULES = [
   },
 ];
 
-/** The package's loader is asynchronous and bounds no output, so only its build of the reference library is used. */
-const ZSTD = {
-  source: 'node_modules/@bokuweb/zstd-wasm/dist/common/zstd.wasm',
-  target: 'libs/runtime/assets/zstd.wasm',
-};
-
 /**
  * Recompiles only modules whose sources changed, because the compiler is large and slow.
  *
  * @param {string} root the repository
- * @returns {Promise<Map<string, string | Buffer>>} content by path from the root
+ * @returns {Promise<Map<string, string>>} content by path from the root
  */
 export async function generateWasm(root) {
-  const files = new Map([[ZSTD.target, await readFile(join(root, ZSTD.source))]]);
+  const files = new Map();
   for (const module of MODULES) {
     const sources = await sourcesOf(root, module);
     const digest = digestOf(sources);

@@ -11,7 +11,6 @@ export function writeNotices() {
     .flatMap((name) => readJson(join(BUNDLE, name)).sources)
     .flatMap((source) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(source) ?? []);
   const notices = [...new Set(folders)].sort().map((folder) => noticeOf(join(BUNDLE, folder)));
-  notices.push(readFileSync(join(ROOT, 'libs/runtime/assets/zstd-licence.txt'), 'utf8').trim());
   const otlpLicence = readFileSync(join(ROOT, 'proto/opentelemetry/LICENSE'), 'utf8').trim();
   notices.push(`opentelemetry-proto 1.9.0\n\nCopyright The OpenTelemetry Authors\n\n${otlpLicence}`);
   const text = ['Tandem contains code from the following packages.', ...notices].join(`\n\n${'='.repeat(80)}\n`);

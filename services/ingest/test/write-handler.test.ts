@@ -139,7 +139,7 @@ describe('a request of vmagent', () => {
   });
 
   it.each([
-    ['is cut short', frame.subarray(0, -3), /cannot decode zstd: the library reports/],
+    ['is cut short', frame.subarray(0, -3), /cannot decode zstd: unexpected end/],
     ['inflates beyond the limit', compressZstd(new Uint8Array(SETTINGS.maxDecodedBytes + 1)), /it holds more than/],
   ])('is refused if its frame %s', async (_, bytes, says) => {
     const { write, log } = setup();

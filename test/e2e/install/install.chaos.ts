@@ -51,6 +51,6 @@ test('on an older Node.js, the tarball says which version it needs', async () =>
   await user.install('global', tarball);
   await user.install('global', `node-${process.platform}-${process.arch}@24.24.0`);
   await expect(user.run('tandem', ['--version'])).rejects.toThrow(
-    /Node\.js 26 or newer is needed, but .* is v24\.24\.0/u,
+    /Node\.js 26\.15 or newer is needed, but .* is v24\.24\.0/u,
   );
 });

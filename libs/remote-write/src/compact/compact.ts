@@ -1,6 +1,6 @@
 // This file packs a request into the log's compact encoding, and unpacks it. docs/reference/formats.md has the format.
 import type { Label } from '@tandem/prometheus/series';
-import { compressZstd, inflateZstd } from '@tandem/runtime/zstd';
+import { compressZstd, decompressZstd } from '@tandem/runtime/zstd';
 
 import { countPass } from '../passes.ts';
 import { failure, type Failure, NoMemoryError } from '../problem.ts';
@@ -87,10 +87,8 @@ function restoreCompact(value: Uint8Array, maxBytes: number): Restored | Failure
   if (value[formatAt] !== FORMAT)
     return failure('corrupt-compact', `the compact body has format ${value[formatAt]}, this version reads ${FORMAT}`);
   try {
-    const result = inflateZstd(value.subarray(formatAt + 1), maxPackedBytes(length), (packed) =>
-      restore(packed, length),
-    );
-    return result.ok ? result.value : failure('corrupt-compact', result.message);
+    const packed = decompressZstd(value.subarray(formatAt + 1), maxPackedBytes(length));
+    return packed.ok ? restore(packed.value, length) : failure('corrupt-compact', packed.message);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return failure('no-memory', `cannot allocate memory for the request: ${error.message}`);

@@ -1,5 +1,5 @@
 // The one way to the request in a record's value, whichever encoding it has.
-import { inflateZstd } from '@tandem/runtime/zstd';
+import { decompressZstd } from '@tandem/runtime/zstd';
 
 import { type Failure, failure } from '../problem.ts';
 import { COMPACT_CONTENT_ENCODING } from '../protocol.ts';
@@ -61,6 +61,7 @@ export function receiveBody(
 ): { readonly ok: true; readonly value: Uint8Array } | Failure {
   if (contentEncoding?.trim().toLowerCase() === COMPACT_CONTENT_ENCODING) return toSnappy(body, maxBytes);
   if (!ZSTD_MAGIC.every((byte, at) => body[at] === byte)) return { ok: true, value: body };
-  const block = inflateZstd(body, maxBytes, snappy.compress);
-  return block.ok ? block : failure(block.reason === 'too-large' ? 'too-large' : 'corrupt-zstd', block.message);
+  const plain = decompressZstd(body, maxBytes);
+  if (!plain.ok) return failure(plain.reason === 'too-large' ? 'too-large' : 'corrupt-zstd', plain.message);
+  return { ok: true, value: snappy.compress(plain.value) };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { compressZstd, decompressZstd, inflateZstd } from '../../src/zstd/zstd.ts';
+import { compressZstd, decompressZstd } from '../../src/zstd/zstd.ts';
 
 const TEXT = Buffer.from('tandem '.repeat(500));
 /** The `zstd` command wrote this for a pipe, so it has no content size, and ends with a checksum. */
@@ -22,10 +22,11 @@ describe('zstd', () => {
       expect(decompressZstd(frame, TEXT.length - 1)).toMatchObject({ ok: false, reason: 'too-large' });
   });
 
-  it('grows its memory for a large frame, up to the bound', () => {
+  it('reads a large frame, up to the bound', () => {
     const large = Buffer.alloc(20 << 20, 'tandem');
     const frame = compressZstd(large);
-    expect(inflateZstd(frame, 1 << 28, (data) => large.equals(data))).toEqual({ ok: true, value: true });
+    const result = decompressZstd(frame, 1 << 28);
+    expect(result.ok && large.equals(result.value)).toBe(true);
     expect(decompressZstd(frame, 9 << 20)).toMatchObject({ ok: false, reason: 'too-large' });
   });
 
@@ -37,11 +38,11 @@ describe('zstd', () => {
     expect(decompressZstd(STREAMED, 1 << 20)).toEqual({ ok: true, value: TEXT });
   });
 
-  it('keeps lent bytes intact during a nested call', () => {
-    const result = inflateZstd(STREAMED, 1 << 20, (data) => {
-      compressZstd(Buffer.alloc(100_000, 'other'));
-      return TEXT.equals(data);
-    });
-    expect(result).toEqual({ ok: true, value: true });
+  it.each([
+    ['other bytes', TEXT],
+    ['the first bytes of another frame', STREAMED.subarray(0, 2)],
+    ['half of another frame', STREAMED.subarray(0, 12)],
+  ])('reports a frame that is followed by %s', (_what, rest) => {
+    expect(decompressZstd(Buffer.concat([STREAMED, rest]), 1 << 20)).toMatchObject({ ok: false, reason: 'corrupt' });
   });
 });

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '@tandem/runtime/crc32c';
 
 import type { OutgoingRecord } from '../../record.ts';
 import type { StoredEntry } from './commit.ts';

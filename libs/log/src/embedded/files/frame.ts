@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '@tandem/runtime/crc32c';
 
 import { readAt } from './reads.ts';
 

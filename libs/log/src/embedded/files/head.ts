@@ -1,7 +1,7 @@
 import { closeSync, constants, fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '@tandem/runtime/crc32c';
 
 import { LogError } from '../../log-error.ts';
 import type { Damage } from './damage.ts';

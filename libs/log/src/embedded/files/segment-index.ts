@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '@tandem/runtime/crc32c';
 
 import type { StoredEntry } from './commit.ts';
 import { indexName, isMissing, writeWhole } from './folder.ts';

@@ -2,7 +2,7 @@ import { closeSync, fstatSync, openSync, readv } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '@tandem/runtime/crc32c';
 
 import { type Commit, readCommits, type StoredEntry } from './commit.ts';
 import { type Damage, lostCommits } from './damage.ts';

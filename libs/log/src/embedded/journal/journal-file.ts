@@ -14,7 +14,7 @@ import { devNull } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '@tandem/runtime/crc32c';
 
 import { type Commit, readCommits } from '../files/commit.ts';
 import { giveToFolderOwner, isMissing } from '../files/folder.ts';

@@ -1,4 +1,4 @@
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '@tandem/runtime/crc32c';
 
 import { HeaderAssembler } from '../../header-assembler.ts';
 import { messageOf } from '../../log-error.ts';

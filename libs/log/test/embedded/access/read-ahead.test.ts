@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '@tandem/runtime/crc32c';
 import { tempDir, type TempDir } from '@tandem/testing';
 
 import { Segment } from '../../../src/embedded/files/segment.ts';

@@ -1,4 +1,4 @@
-import { crc32c } from '@node-rs/crc32';
+import { crc32c } from '@tandem/runtime/crc32c';
 
 import { BATCH } from '../../../src/kafka/wire/record-batch.ts';
 
