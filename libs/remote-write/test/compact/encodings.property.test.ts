@@ -195,7 +195,7 @@ describe('a compact value that cannot be trusted', () => {
       /more than 324/u,
     ],
     ['is cut', [head(data.length), frames.subarray(0, -1)], 'corrupt-compact', /zstd/u],
-    ['has no columns', [head(0)], 'corrupt-compact', /columns/u],
+    ['has no columns', [head(0), compressZstd(Buffer.alloc(0))], 'corrupt-compact', /columns/u],
     ['has a later format', [head(data.length, 2), frames], 'corrupt-compact', /format 2/u],
   ])('is refused if it %s', (_, parts, code, why) => {
     expect(decompress(Buffer.concat(parts), 1e6)).toEqual({
