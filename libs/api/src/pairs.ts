@@ -44,8 +44,6 @@ export interface Pair extends PairName {
   readonly failoverAtMs: number | null;
   /** Every change of the elected replica counts, whatever its reason. */
   readonly failoversIn24h: number;
-  /** The targets that only a standby can scrape. */
-  readonly fill: { readonly standby: string; readonly targets: number } | null;
 }
 
 export const PAIRS_PER_PAGE = 50;

@@ -41,7 +41,6 @@ export interface ClusterState extends ClusterName {
   readonly shards: number;
   /** The offset that this state reflects, in `samples` or, for a spread cluster, in `heartbeats`. */
   readonly sourceOffset: number;
-  readonly fill: ClusterFill | null;
   /** While its clock says that it is behind, the time up to which its samples are complete. */
   readonly behindMs: number | null;
   /** While its clock says that it is silent, for how long. */
@@ -138,7 +137,6 @@ function decodeState(record: LogRecord, partition: number): ClusterState | undef
     shards,
     sourceOffset,
     replicas: replicaStatuses(decoded.value),
-    fill: openFill([decoded.value]),
     behindMs: readHeader(record.headers, 'behindMs') ?? null,
     unheardMs: readHeader(record.headers, 'unheardMs') ?? null,
     ownHeardAtMs: readHeader(record.headers, 'ownHeardAtMs'),
@@ -157,7 +155,7 @@ export function withoutGuests<Time extends number | null>(state: ClusterState, t
   return vouchedAtMs(Math.min(timeMs, state.ownHeardAtMs ?? Infinity), state.upAtMs);
 }
 
-/** A spread cluster's fills and clocks are stored with its shards. */
+/** A spread cluster's clocks are stored with its shards. */
 function withShards(state: ClusterState, shards: Iterable<ShardState>): ClusterState {
   if (state.shards === 1) return state;
   const { tenant, cluster, epoch } = state;
@@ -165,7 +163,7 @@ function withShards(state: ClusterState, shards: Iterable<ShardState>): ClusterS
     (shard) => shard.tenant === tenant && shard.cluster === cluster && shard.epoch === epoch,
   );
   const behind = own.flatMap(({ shard, behindMs }) => (shard < state.shards ? (behindMs ?? []) : []));
-  return { ...state, fill: openFill(own), behindMs: behind.length === 0 ? null : Math.min(...behind) };
+  return { ...state, behindMs: behind.length === 0 ? null : Math.min(...behind) };
 }
 
 const latin1 = new TextDecoder('latin1');
@@ -228,39 +226,6 @@ function replicaStatuses({ replicas, heardAtMs, verdicts }: Cluster): readonly R
       return { replica, lastRecordMs, ...scores(replica), verdict, aheadMs, ...pace };
     })
     .toSorted((a, b) => (a.replica < b.replica ? -1 : 1));
-}
-
-/** Series that come from a standby, because the elected replica does not send them. */
-interface ClusterFill {
-  readonly standby: string;
-  /** The number of targets that only the elected replica reports down. */
-  readonly targets: number;
-  /** The log time at which the fill began, Unix ms. */
-  readonly sinceMs: number;
-}
-
-/** The fill steps stored with a cluster or a shard. */
-type StoredFills = Pick<Cluster, 'fills' | 'epoch'>;
-
-/** Returns the active fill of a cluster or of its shards, or null if there is none. */
-function openFill(stored: readonly StoredFills[]): ClusterFill | null {
-  const terms = stored.map(openTerm).filter((term) => term.length > 0);
-  const [first, ...more] = terms.flatMap(([open]) => (open === undefined ? [] : [open]));
-  if (first === undefined) return null;
-  // All shards fill the same targets, each for its own series.
-  const targets = new Set(terms.flat().flatMap((step) => step.targets));
-  return {
-    standby: first.standby,
-    targets: targets.size,
-    sinceMs: Math.min(first.atMs, ...more.map(({ atMs }) => atMs)),
-  };
-}
-
-/** Returns the steps of the open term, starting with `open`, or an empty list. */
-function openTerm({ fills, epoch }: StoredFills): StoredFills['fills'] {
-  const steps = fills.filter((step) => step.epoch === epoch);
-  const term = steps.slice(steps.findLastIndex(({ kind }) => kind === 'open'));
-  return term[0]?.kind !== 'open' || term.some(({ kind }) => kind === 'close') ? [] : term;
 }
 
 /** Whether an unpaired sender still sends. Dedup does not expire a silent one while its partition is idle. */

@@ -35,12 +35,7 @@ export function clusterJson(clusterState: ClusterState): object {
     shards: clusterState.shards,
     partition: clusterState.partition,
     offset: clusterState.sourceOffset,
-    fill: fillJson(clusterState.fill),
   };
-}
-
-function fillJson(fill: ClusterState['fill']): object | null {
-  return fill && { standby: fill.standby, targets: fill.targets, since: rfc3339(fill.sinceMs) };
 }
 
 export function verdictText({ verdict, aheadMs }: Pick<ReplicaStatus, 'verdict' | 'aheadMs'>): string {

@@ -65,7 +65,6 @@ function clusterFields(clusterState: ClusterState, nowMs: number): readonly (rea
     ],
     ...(behindMs === null ? [] : [['behind', `complete up to ${formatTimeAndAge(behindMs, nowMs)}`] as const]),
     ['samples from', formatTime(clusterState.fromTimestampMs)],
-    ['filled', fillText(clusterState.fill, nowMs)],
     ...(clusterState.shards > 1 ? [['shards', `${clusterState.shards}, elected from heartbeats`] as const] : []),
     ['partition/offset', `${clusterState.partition}/${clusterState.sourceOffset}`],
   ];
@@ -74,13 +73,6 @@ function clusterFields(clusterState: ClusterState, nowMs: number): readonly (rea
 function electedText({ replica, pinned }: ClusterState): string {
   if (replica === null) return `${NOTHING} (vacant: it fell silent)`;
   return pinned ? `${replica} (pinned: it stays elected until it is released)` : replica;
-}
-
-function fillText(fill: ClusterState['fill'], nowMs: number): string {
-  if (fill === null) return NOTHING;
-  const { standby, targets, sinceMs } = fill;
-  const what = targets === 0 ? 'some series' : targets === 1 ? '1 target' : `${targets} targets`;
-  return `${what} from ${standby}, since ${formatTimeAndAge(sinceMs, nowMs)}`;
 }
 
 const REPLICAS_HEAD = ['REPLICA', 'LAST-RECORD', 'LAG', 'SAMPLES', 'TARGETS-UP', 'SCORE', 'VERDICT'];

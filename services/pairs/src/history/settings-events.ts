@@ -91,11 +91,8 @@ function formatSettings(name: ClusterName, settings: DecisionSettings): Readonly
   return new Map([
     ...formatElectionSettings(settingsResolver(settings.elections, settings.overrides ?? [])(tenant, clusterId)),
     ['fill', String(fill.enabled)],
-    ['fill_up', fill.up],
-    ['fill_new_targets', String(fill.newTargets === true)],
     ['out_of_order', outOfOrderResolver(settings.outOfOrder)(tenant, clusterId)],
     ['replica_label', settings.replicaLabel],
-    ['seam_window', formatDuration(settings.seamWindowMs)],
   ]);
 }
 

@@ -64,8 +64,8 @@ const VERDICTS = {
   },
   waiting: {
     health: 'warning',
-    says: 'samples that wait in dedup for a late request or a standby',
-    remedy: 'Its backlog has arrived. Dedup passes them on by itself, usually within 70 seconds or dedup.seam_window.',
+    says: 'samples that wait in dedup for a late request',
+    remedy: 'Its backlog has arrived. Dedup passes them on by itself, within 70 seconds.',
   },
   overdue: {
     health: 'warning',
@@ -76,7 +76,7 @@ const VERDICTS = {
     health: 'warning',
     says: 'replicas with different targets, which only one of them scrapes',
     remedy:
-      'Give each pair, and each Prometheus shard, its own value of the cluster label. If they are one pair, compare their service discovery. The targets that only a standby has are left out, unless dedup.fill_new_targets is set.',
+      'Give each pair, and each Prometheus shard, its own value of the cluster label. If they are one pair, compare their service discovery. The targets that only a standby has are left out.',
   },
   'clock ahead': { health: 'warning', says: 'a replica whose clock is ahead', remedy: 'Fix the sender’s clock.' },
   flapping: {

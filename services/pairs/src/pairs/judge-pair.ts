@@ -29,7 +29,7 @@ const MAX_CALM_ELECTIONS = 3;
 
 /** Works out the roles of a cluster's replicas, and what is wrong with it. */
 export function judgePair(state: ClusterState, circumstances: Circumstances): Pair {
-  const { tenant, cluster, replica: elected, electedAtMs, failoverTimeoutMs, fill } = state;
+  const { tenant, cluster, replica: elected, electedAtMs, failoverTimeoutMs } = state;
   const { recordedEveryMs } = circumstances;
   const heardAtMs = state.heardAtMs ?? state.receivedAtMs;
   const absence = absenceOf(state, circumstances);
@@ -66,7 +66,6 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
     behindMs: isSilent || elected === null ? null : state.behindMs,
     failoverAtMs: isCountingDown ? (heardAtMs ?? 0) + (failoverTimeoutMs ?? 0) - state.silentMs : null,
     failoversIn24h: circumstances.failoverTimesMs.length,
-    fill: fill && { standby: fill.standby, targets: fill.targets },
   };
 }
 

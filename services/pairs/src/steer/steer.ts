@@ -24,7 +24,7 @@ const OUTCOME_TEXTS: Readonly<Record<string, string>> = {
   pinned: 'is pinned: it stays elected until it is released',
   released: 'released: automatic elections resume',
   retired: 'retired: it is forgotten, and counts as new if it sends again',
-  'not-silent': 'refused: it was heard too recently; stop its senders, and wait for dedup.seam_window and 30 s more',
+  'not-silent': 'refused: it was heard too recently; stop its senders, and wait a few minutes',
   unchanged: 'nothing to do: already in the requested state',
   'no-cluster': 'refused: the cluster has no elected replica',
   'other-pinned': 'refused: another replica is pinned; release it first',

@@ -111,7 +111,6 @@ describe('settings changes in tandem ha history', () => {
         changes: [
           { setting: 'failover_timeout', from: '30s', to: 'auto (10s to 1m)' },
           { setting: 'fill', from: 'false', to: 'true' },
-          { setting: 'fill_up', from: 'leader', to: 'any' },
         ],
       },
     ]);

@@ -10,7 +10,7 @@ import { clusterHistory } from '../../src/commands/history.ts';
 import { listClusters, type ListQuery } from '../../src/commands/list.ts';
 import { showCluster, type ShowQuery } from '../../src/commands/show.ts';
 import type { HistoryQuery } from '../../src/history/history.ts';
-import { clusterOutput, electionOutput, emptyLog, shardOutput, T0, TOPICS } from '../ha-log.ts';
+import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from '../ha-log.ts';
 
 const MINUTE = 60_000;
 const NOW = T0 + 3 * MINUTE;
@@ -103,7 +103,6 @@ describe('tandem ha list', () => {
         shards: 1,
         partition: 0,
         offset: 7,
-        fill: null,
       },
     ]);
   });
@@ -150,49 +149,6 @@ describe('tandem ha list', () => {
 });
 
 describe('tandem ha show', () => {
-  it('shows the active fill and its standby', async () => {
-    const step = { epoch: 1, elected: 'a', standby: 'b', atMs: T0 };
-    const fills = [
-      { ...step, kind: 'open', offset: 3, targets: ['00000000000000aa'] },
-      { ...step, kind: 'extend', offset: 5, targets: ['00000000000000bb'] },
-    ];
-    await log.append([clusterOutput({ fills })]);
-    expect((await show('prod')).text).toMatch(/filled +2 targets from b, since /);
-    expect(parsed(await show('prod', { json: true }))).toMatchObject({ fill: { standby: 'b', targets: 2 } });
-  });
-
-  it('counts each filled target of a spread cluster once', async () => {
-    const open = { epoch: 1, elected: 'a', standby: 'b', kind: 'open', offset: 3 };
-    const one = '00000000000000aa';
-    const other = '00000000000000bb';
-    await log.append([
-      clusterOutput({ shards: 4 }),
-      shardOutput({ shard: 0, fills: [{ ...open, atMs: T0 + 500, targets: [one, other] }] }, 2),
-      shardOutput({ shard: 1, fills: [{ ...open, atMs: T0, targets: [one] }] }, 3),
-      shardOutput({ shard: 2 }, 1),
-    ]);
-    const fill = { standby: 'b', targets: 2, since: new Date(T0).toISOString() };
-    expect(parsed(await show('prod', { json: true }))).toMatchObject({ fill });
-    await log.append([clusterOutput({ shards: 4, epoch: 2 })]);
-    expect(parsed(await show('prod', { json: true }))).toMatchObject({ fill: null });
-  });
-
-  it('shows nothing as filled once it is closed, or another epoch has begun', async () => {
-    const open = {
-      epoch: 1,
-      elected: 'a',
-      standby: 'b',
-      atMs: T0,
-      kind: 'open',
-      offset: 3,
-      targets: ['00000000000000aa'],
-    };
-    await log.append([clusterOutput({ fills: [open, { ...open, kind: 'close', offset: 4, targets: [] }] })]);
-    expect(parsed(await show('prod', { json: true }))).toMatchObject({ fill: null });
-    await log.append([clusterOutput({ epoch: 2, fills: [open] })]);
-    expect(parsed(await show('prod', { json: true }))).toMatchObject({ fill: null });
-  });
-
   it('shows a cluster with its last five elections, the oldest first', async () => {
     await log.append([clusterOutput({ epoch: 7 }), ...elections(7)]);
     const { text } = await show('prod');

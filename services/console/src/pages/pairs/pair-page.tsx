@@ -1,4 +1,4 @@
-import { formatSeconds, plural, UNKNOWN } from '@tandem/api/format';
+import { formatSeconds, UNKNOWN } from '@tandem/api/format';
 import { type Pair, type PairDetail, type PairName, type Range, RANGES_MS, type Replica } from '@tandem/api/pairs';
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
@@ -64,7 +64,7 @@ export function PairPage({ tenant, cluster }: PairName): JSX.Element {
 }
 
 function Replicas({ pair }: { readonly pair: Pair }): JSX.Element {
-  const { findings, fill, failoverTimeoutMs, electedAtMs, behindMs } = pair;
+  const { findings, failoverTimeoutMs, electedAtMs, behindMs } = pair;
   const percent = (share: number): string => `${Math.round(share * 100)} %`;
   const columns: readonly Column<Replica>[] = [
     { name: 'Replica', cell: ({ name }) => <strong>{name}</strong> },
@@ -82,14 +82,6 @@ function Replicas({ pair }: { readonly pair: Pair }): JSX.Element {
       {behindMs !== null && (
         <p class="notice idle">
           Behind, complete up to <RelativeTime timeMs={behindMs} />.
-        </p>
-      )}
-      {fill && (
-        <p class="notice idle">
-          Filled from <bdi>{fill.standby}</bdi>:{' '}
-          {fill.targets === 0
-            ? 'series that the elected replica does not send.'
-            : `${plural(fill.targets, 'target')} that the elected replica cannot scrape.`}
         </p>
       )}
       {failoverTimeoutMs === null ? (
