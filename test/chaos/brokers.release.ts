@@ -4,7 +4,6 @@ import { openKafkaLog } from '@tandem/log/kafka';
 import { KafkaCluster, kafkaProcess, redisServer, testSeed, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-import { oldBuild } from '../e2e/upgrade/old-build.ts';
 import { cleanUpOpenRuns } from '../harness/stage/cleanup.ts';
 import { rounds, RUN_TIMEOUT_MS } from './run.ts';
 import { type BrokerFailure, expectToSurviveBrokers } from './scenarios/broker-failures.ts';
@@ -20,7 +19,7 @@ const ROUND: readonly BrokerFailure[] = [
   [KILLED, 'is killed'],
 ];
 
-const describeWith = await requires(kafkaProcess, redisServer, oldBuild('5a7df2f6'));
+const describeWith = await requires(kafkaProcess, redisServer);
 
 describeWith('a cluster of three brokers', () => {
   let cluster: KafkaCluster;

@@ -16,7 +16,6 @@ import {
 } from '@tandem/testing';
 
 import { ruleAlerts } from '../../e2e/upgrade/held-work.ts';
-import { oldBuild } from '../../e2e/upgrade/old-build.ts';
 import { alertmanagerConfig, Site, untilFlushed } from '../../e2e/upgrade/site.ts';
 import { distinct, type Sample } from '../../harness/data/samples.ts';
 import { neighbours } from '../../harness/judge/promise.ts';
@@ -140,8 +139,6 @@ async function move(site: Site, brokers: readonly string[]): Promise<void> {
   await webhook.waitForDeliveries('Notified', 2, WAIT.timeoutMs);
   const pages = webhook.deliveries.map(({ status, alerts: [alert] }) => `${alert?.labels['alertname']} ${status}`);
   expect(pages.toSorted()).toEqual(['Firing firing', 'Notified firing', 'Notified resolved']);
-  const listing = site.run('ha list --config.file=kafka.yaml', oldBuild('5a7df2f6').script);
-  await expect(listing).rejects.toThrow('a newer version has written it');
 }
 
 /** Leaves an empty log in `data` whose offsets are far from 0, as they are once retention has removed records. */

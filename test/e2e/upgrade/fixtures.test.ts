@@ -15,7 +15,7 @@ const IN_BOTH_LOGS = [
   'layout with spread',
 ];
 
-describe.each(['e9a8ea2f', '54508533'] as const)('the fixture of %s', (commit) => {
+describe.each(['e9a8ea2f', '54508533', 'eb306fb6'] as const)('the fixture of %s', (commit) => {
   test.each<[FixtureName, readonly string[]]>([
     ['embedded', IN_BOTH_LOGS],
     ['kafka', [...IN_BOTH_LOGS, 'layout with isLean']],

@@ -36,10 +36,11 @@ import { countFormats, countPartitionedFormats } from './formats.ts';
 import { auditOf, HeldWork, recordedGroups, ruleAlerts, ThrottlingRecorder } from './held-work.ts';
 import { has, OLD_COMMITS, oldBuild, type OldCommit } from './old-build.ts';
 import { FAULTY_CLUSTERS, OpenWork, scrapesIn, SLOW_EVERY } from './open-work.ts';
+import { OPERATED_LABELS, OperatedPair, PINNED } from './operated-pair.ts';
 import { aggregatesIn, RuledTenant, TENANT_RULES } from './own-clocks.ts';
 import { type PastClock, pastClock } from './past-clock.ts';
 import { rollupsIn, Scrapes } from './scrapes.ts';
-import { Site, type SiteOptions, untilFlushed } from './site.ts';
+import { OPERATED, Site, type SiteOptions, untilFlushed } from './site.ts';
 import { referenceOf, surfaceOf } from './surface.ts';
 
 const named = OLD_COMMITS.find((known) => known === process.argv[2]);
@@ -52,6 +53,7 @@ const HAS_OPEN_WORK = has(commit, 'openWork');
 const HAS_HELD_WORK = has(commit, 'heldWork');
 const HAS_OWN_CLOCKS = has(commit, 'ownClocks');
 const HAS_CHANGES = has(commit, 'changes');
+const HAS_OPERATED_PAIR = has(commit, 'operatedPair');
 
 /** A fixture is older than every retention from the start, so a test that depends on its age fails at once. */
 const RECORDED_AT_MS = Date.parse('2024-01-01T12:00:00Z');
@@ -107,7 +109,8 @@ async function record(driver: Driver, site: Site): Promise<void> {
   const openWork = HAS_OPEN_WORK ? new OpenWork() : undefined;
   const ruled = HAS_OWN_CLOCKS ? new RuledTenant() : undefined;
   const held = HAS_HELD_WORK ? new HeldWork() : undefined;
-  const others = [openWork, held, ruled].filter((other) => other !== undefined);
+  const operated = HAS_OPERATED_PAIR ? new OperatedPair() : undefined;
+  const others = [openWork, held, ruled, operated].filter((other) => other !== undefined);
   // On empty partitions rollup would follow the wall clock, and seal the long window before it has its sample.
   const ingest = await site.launch('ingest', OLD_TANDEM);
   const scrapes = new Scrapes(clock.now(), { others, now: clock.now });
@@ -205,6 +208,10 @@ async function runPipeline(up: TandemPeer, stage: Stage): Promise<Pick<Recording
   // This renames two targets and adds a group. Before the first roll-up, the group would count as having always run.
   if (HAS_CHANGES) await site.reload(up, { ...options, groups: options.groups + addedGroup(1) });
   await site.run('ha pin prod b --why=maintenance --timeout=1m', OLD_TANDEM);
+  if (HAS_OPERATED_PAIR) {
+    const pin = `ha pin ${OPERATED_LABELS.prometheus} ${PINNED.replica} --tenant=${OPERATED}`;
+    await site.run(`${pin} --why=maintenance --timeout=1m`, OLD_TANDEM);
+  }
   await scrapes.sendUntilRolledUp(up.url, store);
   if (HAS_HELD_WORK) await untilPagedAndAudited(stage, up.url);
   if (HAS_OWN_CLOCKS) await untilAggregatedAndRuled(stage, up.url);

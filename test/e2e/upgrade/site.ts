@@ -12,6 +12,8 @@ import { RULES, WATERMARK_DELAY_MS } from './scrapes.ts';
 export const TENANT_HEADER = 'x-scope-orgid';
 /** The tenant that has a rule file of its own. Its cluster has the same name. */
 export const RULED = 'ruled';
+/** The tenant whose pair has the Prometheus Operator's labels. */
+export const OPERATED = 'operated';
 
 /** The further keys of the targets with these names, if the old build knows them. */
 const TARGET_KEYS: Readonly<Record<string, object>> = {
@@ -28,8 +30,6 @@ export interface SiteOptions {
   readonly partitions?: number;
   /** How long a silent cluster holds the watermark back. The default outlasts every scenario. */
   readonly patience?: string | undefined;
-  /** What is hashed into the shards of the spread cluster, if not the default. */
-  readonly spreadBy?: 'series' | undefined;
   /** Write URLs by target name. */
   readonly targets: Readonly<Record<string, string>>;
   /** The names that the configuration gives to some of the targets instead. */
@@ -51,13 +51,13 @@ receivers: [{ name: team, webhook_configs: [{ url: "${url}" }] }]
 
 /** A rule group is known by the absolute path of its file, and `/proc/self/cwd` is the same path in every folder. */
 function tandemConfig(options: SiteOptions): string {
-  const { commit, servers, prefix = 'tandem.', partitions = 2, spreadBy, targets, targetNames, tenantRules } = options;
+  const { commit, servers, prefix = 'tandem.', partitions = 2, targets, targetNames, tenantRules } = options;
   const hasHeldWork = has(commit, 'heldWork');
   return JSON.stringify({
     stream: {
       partitions,
       ...(has(commit, 'compact') && { encoding: 'compact' }),
-      spread: [{ cluster: 'wide', shards: 2, by: spreadBy }],
+      spread: [{ cluster: 'wide', shards: 2 }],
       ...(servers && {
         driver: 'kafka',
         kafka: { brokers: servers.brokers, topic_prefix: prefix, request_timeout: '30s' },
@@ -71,6 +71,7 @@ function tandemConfig(options: SiteOptions): string {
       handover: false,
       // The first result of the audit waits for this window.
       ...(hasHeldWork && { seam_window: '30s' }),
+      ...(has(commit, 'operatedPair') && { overrides: [{ tenant: OPERATED, labels: 'prometheus-operator' }] }),
     },
     rollup: {
       rule_files: ['/proc/self/cwd/rules.yml'],

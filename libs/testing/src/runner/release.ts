@@ -1,5 +1,5 @@
-// npm run check:release: what `.ci/run` cannot show. That is new seeds, faults that take minutes, rolling
-// upgrades from the older releases, and installs with other versions of npm.
+// npm run check:release: what `.ci/run` cannot show. That is new seeds, faults that take minutes, and
+// installs with other versions of npm.
 import { execFileSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 
@@ -42,8 +42,8 @@ function chaosStep(seed: number): ReleaseCheck {
 }
 
 /** It starts dozens of processes, so it too has the machine to itself. */
-const UPGRADES_STEP: ReleaseCheck = {
-  title: 'Older releases, other versions of npm, and the costliest scenarios',
+const COSTLY_STEP: ReleaseCheck = {
+  title: 'Other versions of npm, and the costliest scenarios',
   command: 'npm test -- --built --lane=release',
 };
 
@@ -109,7 +109,7 @@ const stages = [
   [seededStep('Properties', seed, seededFiles('*.test.ts'))],
   ...longStages(seed),
   [chaosStep(seed)],
-  [UPGRADES_STEP],
+  [COSTLY_STEP],
   randomInputSteps(seed),
 ];
 const results: StepResult[] = [];

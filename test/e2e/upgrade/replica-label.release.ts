@@ -1,4 +1,4 @@
-// The last release has scattered the series of a single agent over the partitions, and keeps those of a pair in one.
+// Release 0.5.0 has scattered the series of a single agent over the partitions, and keeps those of a pair in one.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
@@ -58,7 +58,7 @@ function untilEvaluated(store: Recorder, timeMs: number): Promise<unknown> {
   return until(isDone, { what: 'the rules', timeoutMs: 240_000 });
 }
 
-describeWith('on a log of the last release', () => {
+describeWith('on a log of 0.5.0', () => {
   test.concurrent.each([
     ['embedded', 'gains', '', 'a'],
     ['embedded', 'loses', 'a', ''],
@@ -95,6 +95,7 @@ ${forwardTo({ store })}`;
       stops.unshift(() => old.stop());
       await send(old.url, before);
       await old.stop();
+      expect(await runTandem(['migrate'], { cwd: folder.path })).toMatchObject({ exit: { code: 0 } });
       const upgraded = await launchTandem({ command: 'up', config, dir: folder.path });
       stops.unshift(() => upgraded.stop());
       await send(upgraded.url, before);

@@ -1,10 +1,10 @@
-import { delay, launchAlerts, type TandemPeer, until, type Webhook } from '@tandem/testing';
+import { delay, type Exit, launchAlerts, type TandemPeer, until, type Webhook } from '@tandem/testing';
 
 import type { Recorder } from '../../harness/servers/recorder.ts';
 import { deliveredMs, rollupsIn, Scrapes, WATERMARK_DELAY_MS } from './scrapes.ts';
 import { alertmanagerConfig, type Site, untilFlushed } from './site.ts';
 
-// Both builds must hold one of two partitions, so neither may have a second thread.
+// The old and the new instance must each hold one of two partitions, so neither may have a second thread.
 delete process.env['TANDEM_PROCESS_THREADS'];
 
 /** The order of docs/run/upgrading.md. */
@@ -14,10 +14,9 @@ type Service = (typeof ORDER)[number];
 type Running = Pick<TandemPeer, 'url' | 'process'>;
 
 /** One process per service, under steady load. */
-export class Rollout {
+export class Services {
   /** They start in the past, so that the first roll-up is due at once. */
   readonly scrapes = new Scrapes(Date.now() - WATERMARK_DELAY_MS);
-  readonly problems: string[] = [];
   readonly #running = new Map<Service, Running[]>();
   readonly #site: Site;
   readonly #store: Recorder;
@@ -36,38 +35,22 @@ export class Rollout {
     return running[this.scrapes.count % running.length]?.url ?? '';
   }
 
-  async start(service: Service, script?: string): Promise<Running> {
-    const started = await (service === 'alerts' ? this.#startAlerts(script) : this.#site.launch(service, script));
+  async start(service: Service): Promise<Running> {
+    const started = await (service === 'alerts' ? this.#startAlerts() : this.#site.launch(service));
     this.#running.set(service, [...(this.#running.get(service) ?? []), started]);
     return started;
   }
 
-  /** Starts the other build beside the running one, lets both work, and stops the earlier one. */
-  async replace(service: Service, script?: string): Promise<void> {
-    const repeats = this.#store.disorder.length;
-    const started = await this.sendDuring(this.start(service, script));
+  /** Starts a second instance, lets both work, and stops the first. Returns how that one ended. */
+  async replace(service: Service): Promise<Exit | undefined> {
+    const started = await this.sendDuring(this.start(service));
     await this.sendDuring(service === 'alerts' ? untilFlushed(started.url) : untilWorking(service, started.url));
+    // No sample passes through alerts.
     if (service !== 'alerts') await this.flow();
     const leaving = this.#running.get(service)?.shift();
     const exit = leaving && (await this.sendDuring(leaving.process.stop()));
-    if (exit?.code !== 0) this.problems.push(`${service} stopped with ${JSON.stringify(exit)}`);
-    // No sample passes through alerts.
     if (service !== 'alerts') await this.flow();
-    await this.scrapes.untilDelivered(this.#store);
-    // Whether forward may repeat a sample depends on the old build, so the judge decides that at the end.
-    if (service === 'forward') return;
-    this.problems.push(...this.#store.disorder.slice(repeats).map((sample) => `${service} repeated ${sample}`));
-  }
-
-  /** Stops forward first and sends some more, so that the log holds undelivered samples. */
-  async stopAll(): Promise<void> {
-    for (const service of ORDER) {
-      for (const { process } of this.#running.get(service)?.splice(0) ?? []) {
-        const exit = await process.stop();
-        if (exit.code !== 0) this.problems.push(`${service} stopped with ${JSON.stringify(exit)}`);
-      }
-      if (service === 'forward' || service === 'dedup') await this.scrapes.send(this.url('ingest'));
-    }
+    return exit;
   }
 
   /** Sends until the store has a scrape that had not been sent, and a roll-up that had not been due. */
@@ -91,9 +74,8 @@ export class Rollout {
     return work;
   }
 
-  async #startAlerts(script: string | undefined): Promise<Running> {
+  async #startAlerts(): Promise<Running> {
     const peer = await launchAlerts({
-      script,
       name: `alerts-${this.#starts++}`,
       dir: this.#site.dir,
       config: alertmanagerConfig(this.#webhook),

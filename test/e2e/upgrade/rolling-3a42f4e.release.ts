@@ -1,3 +1,0 @@
-import { describeUpgrades } from './rolling.ts';
-
-await describeUpgrades('3a42f4e');

@@ -1,3 +1,0 @@
-import { describeUpgrades } from './rolling.ts';
-
-await describeUpgrades('5a7df2f6');

@@ -1,3 +1,0 @@
-import { describeUpgrades } from './rolling.ts';
-
-await describeUpgrades('7b0213ac');

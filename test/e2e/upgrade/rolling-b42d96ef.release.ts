@@ -1,3 +1,0 @@
-import { describeUpgrades } from './rolling.ts';
-
-await describeUpgrades('b42d96ef');

@@ -1,3 +1,0 @@
-import { describeUpgrades } from './rolling.ts';
-
-await describeUpgrades('e9a8ea2f');
