@@ -16,7 +16,7 @@ import { EVALUATIONS, mainThreadMs, ruleFile, type WideRun } from './work.ts';
 const POLL_MS = 100;
 const MAX_BODY_BYTES = 1 << 26;
 /** The scrapes are of the past, so the wall clock must not take the place of the watermarks. */
-const PATIENCE = 'dedup: { watermark_patience: 1h, watermark_early: false }\n';
+const PATIENCE = 'dedup: { watermark_patience: 1h }\n';
 
 /** Runs `tandem rollup` through one past scrape for each evaluation. Throws if a result is missing or wrong. */
 export async function runTandem(scrapes: Scrapes): Promise<WideRun> {

@@ -20,8 +20,6 @@ export interface RollupSettings {
   readonly ephemeralClusters?: readonly string[];
   /** The lag of dedup's watermarks behind the wall clock. */
   readonly watermarkDelayMs: number;
-  /** Whether a group runs ahead of the watermark once its senders have shown that its samples are complete. */
-  readonly isEarly: boolean;
   /** How long alerts wait at most for samples that are no backlog of an outage. */
   readonly alertDelayMs?: number | undefined;
   /** The time for which the rules of a tenant go on after its last samples. Those of the default tenant never end. */

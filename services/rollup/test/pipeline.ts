@@ -41,7 +41,6 @@ export const SETTINGS: RollupSettings = {
   topics: TOPICS,
   dedupGroup: 'dedup',
   watermarkDelayMs: 30_000,
-  isEarly: false,
   silentTenants: { forMs: 0 },
   idleAfterMs: Infinity,
   tickMs: 5,

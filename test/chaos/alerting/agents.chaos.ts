@@ -81,7 +81,6 @@ dedup:
   failover_timeout: 5s
   update_timeout: 1s
   update_timeout_jitter: 0s
-  watermark_early: true
   watermark_delay: 10s
   watermark_patience: 20s
 rollup: { rule_files: [rules.yml], alerting: { enabled: true, silent_cluster: { after: 30s } } }

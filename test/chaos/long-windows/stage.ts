@@ -26,7 +26,7 @@ export interface StageOptions {
 
 /** Only the test's watermarks move time, so that the wall clock does not overtake the old samples. */
 const SECTIONS = `
-dedup: { watermark_patience: 1d, watermark_early: false }
+dedup: { watermark_patience: 1d }
 rollup: { rule_files: [rules.yml], evaluation_interval: 10m }
 `;
 

@@ -6,8 +6,6 @@ export interface Delivery {
   readonly receivedAtMs: number;
   /** The oldest sample that dedup still holds back, among those that the pace of their series does not announce. */
   readonly heldFromMs: number | undefined;
-  /** The oldest such stale marker. */
-  readonly heldMarkerMs?: number | undefined;
   /** While dedup's clock says that the sender is behind, the time up to which it is complete. */
   readonly behindMs?: number | undefined;
   /** Whether that backlog is over, unless another queue resumes. */

@@ -12,8 +12,6 @@ import { reasonOf, type Wait } from './waits.ts';
 
 /** How long evaluations wait, in ms. */
 export interface Waiting {
-  /** Whether a group runs ahead of the watermark once its senders have shown that its samples are complete. */
-  readonly isEarly: boolean;
   readonly watermarkDelayMs: number;
   /** How long a tenant's recording rules wait for a silent sender. */
   readonly patienceMs: number;
@@ -66,7 +64,7 @@ export class LaneClocks implements Clocks {
 
   ofOthers({ groups }: LinkedGroups): number {
     const { waiting, horizon } = this.#present;
-    const delayMs = waiting.isEarly ? (horizon?.newcomerDelayMs ?? 0) + MARGIN_MS : Infinity;
+    const delayMs = (horizon?.newcomerDelayMs ?? 0) + MARGIN_MS;
     const timeMs = this.#atMs - Math.min(delayMs, groups.some(hasAlertingRules) ? waiting.alertDelayMs : Infinity) - 1;
     return waiting.lead?.limit(timeMs, groups) ?? timeMs;
   }
@@ -88,8 +86,8 @@ export class LaneClocks implements Clocks {
       owesOutage: sender.owesOutage && sender.completeMs(horizonMs) < resumedMs,
       hasBacklog: sender.hasBacklog || sender.delayMs > USUAL_DELAY_MS,
       isSilent: sender.isOverdue(horizonMs - USUAL_DELAY_MS),
-      isHeld: Math.min(sender.heldFromMs, sender.heldMarkerMs) <= dueMs,
-      hasSeriesDue: this.#present.waiting.isEarly && sender.nextMsOf(groups) <= dueMs,
+      isHeld: sender.heldFromMs <= dueMs,
+      hasSeriesDue: sender.nextMsOf(groups) <= dueMs,
     });
     return { lane, reason, cluster: sender.name.cluster };
   }
@@ -143,10 +141,10 @@ export class LaneClocks implements Clocks {
 
   /** The clock of one cluster. It stops when the cluster does. */
   #ofPair(sender: SenderClock, groups: readonly PlannedGroup[], isUrgent: boolean): number {
-    const { isEarly, alertDelayMs } = this.#present.waiting;
-    const exactMs = isEarly ? Math.min(sender.completeMs(this.#atMs), sender.nextMsOf(groups)) : -Infinity;
+    const { alertDelayMs } = this.#present.waiting;
+    const exactMs = Math.min(sender.completeMs(this.#atMs), sender.nextMsOf(groups));
     const latestMs = isUrgent ? sender.deadlineMs(this.#atMs, alertDelayMs) : -Infinity;
-    const shownMs = isUrgent && isEarly ? Math.min(sender.backlogReachedMs, sender.nextMsOf(groups)) : -Infinity;
+    const shownMs = isUrgent ? Math.min(sender.backlogReachedMs, sender.nextMsOf(groups)) : -Infinity;
     const awaitedMs = sender.isResuming(this.#present.senders.horizonMs) ? sender.nextMsOf(groups) : Infinity;
     return Math.max(sender.watermarkMs, exactMs - 1, shownMs - 1, Math.min(latestMs, awaitedMs) - 1);
   }
@@ -159,7 +157,7 @@ export class LaneClocks implements Clocks {
     const awaited = own.filter(({ heardAtMs }) => horizonMs - Math.max(heardAtMs, resumedMs) < waiting.patienceMs);
     const ownMs = Math.min(horizonMs - waiting.watermarkDelayMs, ...awaited.map(({ watermarkMs }) => watermarkMs));
     const watermarkMs = Math.max(this.#watermarkMs, ownMs);
-    let exactMs = waiting.isEarly ? atMs : -Infinity;
+    let exactMs = atMs;
     let outageMs = Infinity;
     for (const sender of own) {
       const completeMs = sender.completeMs(atMs);

@@ -52,7 +52,7 @@ export class SenderClock {
   #heard = NEVER_HEARD;
   #firstHeardAtMs: number | undefined;
   /** What dedup has said with its last record. */
-  #held: Partial<Pick<Delivery, 'heldFromMs' | 'heldMarkerMs'>> = {};
+  #heldFromMs = Infinity;
   /** When one of its queues was last seen to resume with a backlog. */
   #resumedAtMs: number | undefined;
   /** When the last sample of a backlog arrived. */
@@ -116,12 +116,7 @@ export class SenderClock {
 
   /** The oldest sample that dedup holds back, or ∞. */
   get heldFromMs(): number {
-    return this.#held.heldFromMs ?? Infinity;
-  }
-
-  /** The oldest stale marker that dedup holds back, or ∞. */
-  get heldMarkerMs(): number {
-    return this.#held.heldMarkerMs ?? Infinity;
+    return this.#heldFromMs;
   }
 
   /** Notes that one of its series has come from another sender. */
@@ -134,7 +129,7 @@ export class SenderClock {
     if (resumesQueue(this.#flow, delivery))
       this.#resumedAtMs = Math.max(this.#resumedAtMs ?? receivedAtMs, receivedAtMs);
     this.#flow = flowAfter(this.#flow, delivery);
-    this.#held = delivery;
+    this.#heldFromMs = delivery.heldFromMs ?? Infinity;
     this.watermarkMs = Math.max(this.watermarkMs, watermarkMs);
     if (!hasSamples(delivery)) return;
     this.standing = 'expected';

@@ -6,8 +6,6 @@ import { OwnTimestamps } from './own-timestamps.ts';
 
 interface SeriesSender {
   readonly kind: string;
-  /** From this time on (Unix ms), any of its series may have a stale marker that dedup holds back. */
-  readonly heldMarkerMs: number;
   readonly watermarkMs: number;
   relieve(): void;
 }
@@ -156,9 +154,8 @@ export class SeriesPace {
       const intervalMs = shownMs === Infinity ? selection.intervalMs : shownMs;
       const isStale = Math.min(lastMs + LOOKBACK_MS, familyMs ?? Infinity) + intervalMs <= selection.sender.watermarkMs;
       if (isStale || selection.isLeftOut(lastMs, intervalMs)) continue;
-      const markerMs = Math.max(lastMs + 1, selection.sender.heldMarkerMs);
       const dueMs = Math.max(lastMs + selection.share * intervalMs, familyMs ?? -Infinity);
-      selection.nextMs = Math.min(selection.nextMs, dueMs, markerMs);
+      selection.nextMs = Math.min(selection.nextMs, dueMs);
     }
   }
 

@@ -53,7 +53,6 @@ export interface DueEvaluation extends TickStep {
 const MAX_WAITS = 20;
 const NONE: readonly EmittedEvaluation[] = [];
 const BY_WATERMARK: Waiting = {
-  isEarly: false,
   watermarkDelayMs: 0,
   stopMs: 0,
   patienceMs: Infinity,

@@ -36,7 +36,6 @@ export interface RollupConfig extends StreamConfig {
     readonly ephemeral_clusters: readonly string[];
     readonly forget_after?: number | undefined;
     readonly watermark_delay: number;
-    readonly watermark_early: boolean;
     readonly watermark_patience: number;
   };
   readonly alerts: RuleConfig['alerts'];

@@ -9,12 +9,13 @@ const SILENT_TENANT_MS = 86_400_000;
 const IDLE_AFTER_MS = 6000;
 /** Alerts wait this long for samples, so that they are sent within 15 s. */
 const ALERT_DELAY_MS = 10_000;
+const DEFAULT_WATERMARK_DELAY_MS = 70_000;
 const DEFAULT_PATIENCE_MS = 120_000;
 /** The interval between checks for idle partitions. */
 const TICK_MS = 5000;
 /** A commit costs five requests to Kafka, and three more for each target. */
 const QUIET_COMMIT_MS = 22_000;
-/** Sources that are at work send a tick within a second or two of each other, unless they go by their watermarks. */
+/** Sources that are at work send a tick within a second or two of each other. */
 const STALLED_AFTER_MS = 5000;
 /** Evaluations wait up to an hour for a partition. */
 const PENDING = { timeoutMs: 3_600_000, maxPending: 5000 };
@@ -23,7 +24,8 @@ export function rollupSettings(config: RollupConfig): RollupSettings {
   const { stream, dedup, ingest } = config;
   const topic = (id: TopicId): string => topicName(stream.kafka.topic_prefix, id);
   // Whoever has said how long to wait for samples has said it for alerts too.
-  const keepsWaiting = !dedup.watermark_early || dedup.watermark_patience !== DEFAULT_PATIENCE_MS;
+  const keepsWaiting =
+    dedup.watermark_delay !== DEFAULT_WATERMARK_DELAY_MS || dedup.watermark_patience !== DEFAULT_PATIENCE_MS;
   return {
     topics: {
       samples: topic('samples'),
@@ -37,7 +39,6 @@ export function rollupSettings(config: RollupConfig): RollupSettings {
     dedupGroup: `${stream.kafka.topic_prefix}dedup`,
     ephemeralClusters: dedup.ephemeral_clusters,
     watermarkDelayMs: dedup.watermark_delay,
-    isEarly: dedup.watermark_early,
     alertDelayMs: config.rollup.alerting.max_delay ?? (keepsWaiting ? undefined : ALERT_DELAY_MS),
     silentTenants: {
       forMs: dedup.forget_after === 0 ? Infinity : (dedup.forget_after ?? SILENT_TENANT_MS),
@@ -48,7 +49,7 @@ export function rollupSettings(config: RollupConfig): RollupSettings {
     usedIdleAfterMs: dedup.watermark_patience,
     tickMs: TICK_MS,
     quietCommitMs: stream.driver === 'kafka' ? QUIET_COMMIT_MS : undefined,
-    stalledAfterMs: dedup.watermark_early ? STALLED_AFTER_MS : undefined,
+    stalledAfterMs: STALLED_AFTER_MS,
     pending: PENDING,
     retentionMs: stream.samples_retention_time,
     windowsMaxBytes: stream.windows_retention_size,

@@ -97,9 +97,9 @@ function ofAgent(note: AgentNote, { timestampMs }: LogRecord, present: Present):
 
 function verdictIn(
   headers: AgentNote | DedupedHeaders,
-): Pick<Delivery, 'heldFromMs' | 'heldMarkerMs' | 'behindMs' | 'backlogEnds' | 'watermarkMs'> {
-  const { heldFromMs, heldMarkerMs, behindMs, backlogEnds, ownWatermarkMs: watermarkMs } = headers;
-  return { heldFromMs, heldMarkerMs, behindMs, backlogEnds, watermarkMs };
+): Pick<Delivery, 'heldFromMs' | 'behindMs' | 'backlogEnds' | 'watermarkMs'> {
+  const { heldFromMs, behindMs, backlogEnds, ownWatermarkMs: watermarkMs } = headers;
+  return { heldFromMs, behindMs, backlogEnds, watermarkMs };
 }
 
 /**

@@ -221,9 +221,9 @@ export class SourcePartition {
 
   #waiting(): Waiting {
     const { settings, rules } = this.#options;
-    const { isEarly, watermarkDelayMs, usedIdleAfterMs: patienceMs, alertDelayMs = Infinity } = settings;
+    const { watermarkDelayMs, usedIdleAfterMs: patienceMs, alertDelayMs = Infinity } = settings;
     const stopMs = rules.external.clusters?.stopMs ?? 0;
-    return { isEarly, watermarkDelayMs, patienceMs, alertDelayMs, stopMs, lead: this.#lead };
+    return { watermarkDelayMs, patienceMs, alertDelayMs, stopMs, lead: this.#lead };
   }
 
   /** Starts what happens at every beat of the metronome. Returns what stops that. */

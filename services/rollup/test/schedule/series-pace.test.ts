@@ -7,14 +7,14 @@ import { SeriesPace } from '../../src/schedule/series-pace.ts';
 type Request = readonly [at: number, ...series: number[]];
 
 /** Returns the time in seconds before which neither of two series has another sample to come. */
-function expectedAfter(requests: readonly Request[], cluster: string, heldMarkerMs?: number): number {
+function expectedAfter(requests: readonly Request[], cluster: string): number {
   const sender = new SenderClock({ tenant: 't', cluster });
   const selection = sender.selections.of([]);
   const pace = new SeriesPace();
   for (const series of [0, 1]) pace.open(series, series, selection);
   for (const [at, ...all] of requests) {
     const timeMs = at * 1000;
-    sender.note({ oldestMs: timeMs, newestMs: timeMs, receivedAtMs: timeMs, heldFromMs: undefined, heldMarkerMs });
+    sender.note({ oldestMs: timeMs, newestMs: timeMs, receivedAtMs: timeMs, heldFromMs: undefined });
     for (const series of all) pace.add(series, timeMs, 1);
   }
   selection.nextMs = Infinity;
@@ -35,14 +35,6 @@ test.each<[string, string, readonly Request[], number]>([
   ['is waited for in a pair', 'eu', [...TOGETHER, [45, 0]], 36.75],
 ])('a series that stops without a stale marker %s', (_, cluster, requests, expectedFrom) => {
   expect(expectedAfter(requests, cluster)).toBe(expectedFrom);
-});
-
-test.each([
-  [20, 30.001],
-  [33, 33],
-  [40, 36.75],
-])('a marker of %d s that dedup holds back may belong to any series with no later sample', (at, expectedFrom) => {
-  expect(expectedAfter(TOGETHER, 'eu', at * 1000)).toBe(expectedFrom);
 });
 
 test.each<[string, string, readonly number[], number, boolean]>([

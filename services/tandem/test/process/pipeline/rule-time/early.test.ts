@@ -39,15 +39,6 @@ describe('a result', () => {
       await expectRight(stage, YS, { from: 10, until: 110, every: EVERY });
     });
   });
-
-  test('waits for a delay that is set', async () => {
-    const stage = stageOf(pair('c', 0, targets('x', 5, 0), batched), { watermark_delay: '70s' });
-    await stage.run(async () => {
-      await stage.passTo(100, 10);
-      await stage.untilRecorded('xs', 10);
-      expect(await stage.progressOf('xs')).toBeLessThanOrEqual(30);
-    });
-  });
 });
 
 test('no result is too early at a failover', () => expectRightThrough([{ ...ELECTED, until: 68 }, STANDBY]));

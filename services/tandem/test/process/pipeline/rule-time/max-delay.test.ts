@@ -21,11 +21,8 @@ function stageOf(queues: readonly Queue[], dedup = {}): Stage {
 }
 
 describe('with max_delay', () => {
-  test.each<[string, readonly Queue[], object]>([
-    ['a cluster that stalls', [...STEADY, ...pair('slow', 0, targets('x', 5, 1), stalled(30, 600))], {}],
-    ['a watermark delay that is set', STEADY, { watermark_delay: '40s' }],
-  ])('%s holds back only the groups that no alert reads', async (_, queues, dedup) => {
-    const stage = stageOf(queues, dedup);
+  test('a cluster that stalls holds back only the groups that no alert reads', async () => {
+    const stage = stageOf([...STEADY, ...pair('slow', 0, targets('x', 5, 1), stalled(30, 600))]);
     await stage.run(async () => {
       await stage.passTo(20, 5);
       await stage.passTo(70, 5, within(stage, 'Low', 11));
