@@ -7,6 +7,7 @@ import {
   type RedisServer,
   startKafka,
   startRedisServer,
+  testCases,
 } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
@@ -34,41 +35,37 @@ describeWith('separate services during outages of Kafka and Redis', () => {
   afterEach(cleanUpOpenRuns);
   afterAll(() => source.stop());
 
-  test(
-    'every sample and evaluation comes out once while the broker restarts and rollup members join and die',
-    async () => {
-      const options = { title: 'broker', source, size: { ...SIZE, rollup: 1 }, clusters: ['c0', 'c1'] };
-      const { findings, evaluations } = await withRun(options, (run) => rollUpAmidOutages(run, broker));
-      expect(findings).toEqual([]);
-      expect(evaluations).toBeGreaterThan(EVALUATIONS);
-    },
-    RUN_TIMEOUT_MS,
-  );
-
-  test(
-    'no sample is lost or duplicated when the broker is killed repeatedly during a failover',
-    async () => {
-      const options = { title: 'broker in failovers', source, size: SIZE, clusters: ['c0'] };
-      await expectFailoversAmid(options, brokerRestart(broker));
-    },
-    RUN_TIMEOUT_MS,
-  );
-
-  test(
-    'leases are rebuilt when Redis is killed and flushed, and no sample is lost or duplicated in a failover meanwhile',
-    async () => {
-      const options = { title: 'leases', source, size: SIZE, clusters: ['c0'] };
-      await expectFailoversAmid(options, leaseStoreLoss(redis), async (run) => {
-        const leases = source.openLeases(run.backend);
-        await restartLeaseStore(run, redis, leases).finally(() => leases.close());
-      });
-    },
-    RUN_TIMEOUT_MS,
-  );
-
-  test(
-    'no scrape is lost or duplicated when dedup is killed and Redis flushed during a fill and a handover',
-    () => expectFillsAmidKills(source, () => redisCommand(redis.address, 'FLUSHALL')),
-    RUN_TIMEOUT_MS,
-  );
+  const scenarios: readonly (readonly [title: string, play: () => Promise<void>])[] = [
+    [
+      'every sample and evaluation comes out once while the broker restarts and rollup members join and die',
+      async () => {
+        const options = { title: 'broker', source, size: { ...SIZE, rollup: 1 }, clusters: ['c0', 'c1'] };
+        const { findings, evaluations } = await withRun(options, (run) => rollUpAmidOutages(run, broker));
+        expect(findings).toEqual([]);
+        expect(evaluations).toBeGreaterThan(EVALUATIONS);
+      },
+    ],
+    [
+      'no sample is lost or duplicated when the broker is killed repeatedly during a failover',
+      async () => {
+        const options = { title: 'broker in failovers', source, size: SIZE, clusters: ['c0'] };
+        await expectFailoversAmid(options, brokerRestart(broker));
+      },
+    ],
+    [
+      'leases are rebuilt when Redis is killed and flushed, and no sample is lost or duplicated in a failover meanwhile',
+      async () => {
+        const options = { title: 'leases', source, size: SIZE, clusters: ['c0'] };
+        await expectFailoversAmid(options, leaseStoreLoss(redis), async (run) => {
+          const leases = source.openLeases(run.backend);
+          await restartLeaseStore(run, redis, leases).finally(() => leases.close());
+        });
+      },
+    ],
+    [
+      'no scrape is lost or duplicated when dedup is killed and Redis flushed during a fill and a handover',
+      () => expectFillsAmidKills(source, () => redisCommand(redis.address, 'FLUSHALL')),
+    ],
+  ];
+  test.each(testCases(2, scenarios))('%s', (_, play) => play(), RUN_TIMEOUT_MS);
 });

@@ -18,7 +18,6 @@ const LONGEST = [
   'upgrade/stored-e9a8ea2f',
   'upgrade/stored-7b0213ac',
   'topics/deletions',
-  'kafka/contract-3.9',
   'upgrade/stored-5a7df2f6',
 ];
 

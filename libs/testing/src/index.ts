@@ -21,7 +21,7 @@ export { describeMachine, type Machine, machineText } from './machine.ts';
 export { ROOT } from './runner/command.ts';
 export { type DocumentedRoute, documentedRoutes } from './tandem/documented-routes.ts';
 export { withExtraCertificates } from './runner/extra-certificates.ts';
-export { Random, testRuns, testSeed } from './random.ts';
+export { Random, testCases, testRuns, testSeed } from './random.ts';
 export { acquireKafka, kafka, type Kafka, kafkaProcess, uniquePrefix } from './kafka/acquire.ts';
 export { KafkaCluster, withKafkaAdmin } from './kafka/cluster.ts';
 export { startKafkaContainer } from './kafka/container.ts';

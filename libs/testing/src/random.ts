@@ -16,6 +16,16 @@ export function testRuns(quick: number): number {
   return quick * Number(text);
 }
 
+/**
+ * Returns `quick` of some costly cases, evenly spaced from the first. With a `TANDEM_RUNS` above 1, as in the release
+ * check, it returns all.
+ */
+export function testCases<const T>(quick: number, cases: readonly T[]): readonly T[] {
+  if (testRuns(1) > 1) return cases;
+  const picked = Array.from({ length: quick }, (_, at) => Math.floor((at * cases.length) / quick));
+  return cases.filter((_, index) => picked.includes(index));
+}
+
 /** Seeded randomness (Mulberry32): the same seed gives the same numbers. */
 export class Random {
   #state: number;

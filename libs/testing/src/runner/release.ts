@@ -24,7 +24,7 @@ interface StepResult extends ReleaseCheck {
 }
 
 /** A test file that has none of these words does the same with every seed, and `.ci/run` has run it. */
-const SEEDED = 'testSeed|testRuns|fast-check';
+const SEEDED = 'testSeed|testRuns|testCases|fast-check';
 
 const BUILD_STEP: ReleaseCheck = {
   title: 'Build',
@@ -34,7 +34,7 @@ const BUILD_STEP: ReleaseCheck = {
 /** This step needs the machine to itself. An even seed gives each scenario the other log than `.ci/run`. */
 function chaosStep(seed: number): ReleaseCheck {
   const files =
-    'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills test/chaos/namespaces kill.chaos paging.release';
+    'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills test/chaos/namespaces kill.chaos grow-embedded paging.release';
   return {
     title: 'Chaos',
     command: `TANDEM_SEED=${seed} TANDEM_RUNS=2 npm test -- --lane=chaos --lane=release ${files}`,

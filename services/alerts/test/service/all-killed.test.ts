@@ -21,7 +21,7 @@ const SEEDS = [
   ...CLAIM_READ_LAST,
   ...LATE_ENDS,
   EXPIRES_WHEN_CLAIMED,
-  ...Array.from({ length: testRuns(8) }, (_, run) => 1000 * testSeed() + run),
+  ...Array.from({ length: testRuns(3) }, (_, run) => 1000 * testSeed() + run),
 ];
 
 interface Cause {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { testSeed } from '@tandem/testing';
+import { testCases, testSeed } from '@tandem/testing';
 import * as fc from 'fast-check';
 
 import {
@@ -15,8 +15,8 @@ import {
 import { play, type Played, type Scenario, world } from './scenarios.ts';
 import type { Process } from './simulated-cluster.ts';
 
-/** These seeds always run. Try others too when you change the service. */
-const SEEDS = [-1061833557, 5, 14_777_330, 46_564_738, 20 + testSeed()] as const;
+/** Try other seeds too when you change the service. */
+const SEEDS = [...testCases(1, [-1061833557, 5, 14_777_330, 46_564_738]), 20 + testSeed()];
 const WORLDS_PER_SEED = 20;
 
 /** Returns an instance's final state, which must be the same for all. */

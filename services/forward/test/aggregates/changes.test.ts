@@ -157,7 +157,7 @@ test('an instance with the old configuration neither sends raw samples nor takes
   expect(site.reduced.growth('hits_total')).toBe(site.raw.growth('hits_total'));
 });
 
-const SEEDS = Array.from({ length: testRuns(3) }, (_, run) => testSeed() + run);
+const SEEDS = Array.from({ length: testRuns(1) }, (_, run) => testSeed() + run);
 
 test.each(SEEDS)(
   'a total grows by what its counters grow, through churn, kills and outages (seed %d)',

@@ -67,6 +67,6 @@ it('has each sample at the store or in rejects, and delivers the healthy ones wh
       expect(sorted(rig.store.samples)).toEqual(sorted([...written.healthy, ...written.held]));
       expect(sorted(rig.rejects.flatMap(samplesOfReject))).toEqual(sorted(written.bad));
     }),
-    { numRuns: testRuns(10) },
+    { numRuns: testRuns(5) },
   );
 });

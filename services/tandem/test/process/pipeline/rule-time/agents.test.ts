@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { testCases } from '@tandem/testing';
 
 import { type Agent, Agents, homeOf, type Labels, scraped } from './agents.ts';
 import { expectRight, sum } from './expected.ts';
@@ -174,10 +175,12 @@ describe('an agent with a cluster label and no replica label', () => {
 const manyX = (at: number): ReturnType<typeof scraped> =>
   Array.from({ length: 12 }, (_, pod) => scraped(at, { ...EDGE, pod: String(pod) }, ['x'])).flat();
 
-test.each([
-  ['has up in every request', (at: number) => [scraped(at, EDGE, METRICS)]],
-  ['fills its first requests without up', (at: number) => [manyX(at), scraped(at, EDGE, at < -600 ? ['y'] : ['up'])]],
-])('rules begin with the twelve minutes of backlog of a first agent that %s', async (_, scrape) => {
+test.each(
+  testCases(1, [
+    ['has up in every request', (at: number) => [scraped(at, EDGE, METRICS)]],
+    ['fills its first requests without up', (at: number) => [manyX(at), scraped(at, EDGE, at < -600 ? ['y'] : ['up'])]],
+  ]),
+)('rules begin with the twelve minutes of backlog of a first agent that %s', async (_, scrape) => {
   const arrival = (at: number): number => Math.max(at, 2 + (at + 719) / 24);
   const { arrivals } = new Agents([{ scrape, from: -719, arrival }]);
   const groups = [{ name: 'own', interval: `${STEP}s`, rules: [{ record: 'own_x', expr: 'sum(x)' }] }];
@@ -206,7 +209,7 @@ describe('a Prometheus without a cluster label', () => {
     ],
   };
 
-  test.each(Object.keys(scrapes))('neither pages nor holds alerts when it loses %s', async (kind) => {
+  test.each(testCases(1, Object.keys(scrapes)))('neither pages nor holds alerts when it loses %s', async (kind) => {
     await play([{ scrape: scrapes[kind] ?? PROD.scrape }], async ({ stage, stories }) => {
       await stage.passTo(270, STEP);
       const { Stuck: _, ...told } = stories();

@@ -1,5 +1,6 @@
 // Rules have followed a clock that was ahead. Two minutes after its correction they record and page again.
 import { expect, test } from '@jest/globals';
+import { testCases } from '@tandem/testing';
 
 import { Pager } from './pager.ts';
 import { batched, pair, targets } from './pairs.ts';
@@ -53,16 +54,18 @@ const jumpsWithSenders: Fault = async (stage, off) => {
   stage.clockOff = 0;
 };
 
-test.each([
-  ['Tandem starts with a clock that is off', 3600, startsWrong, false],
-  ['Tandem starts without senders, with a clock that is off', 3600, startsWrong, true],
-  ['Tandem starts without senders, with a clock that is off', -3600, startsWrong, true],
-  ['no sender is heard while the clock is off', 7200, jumps, true],
-  ['Tandem is stopped after its clock was off', 3600, isPutRightWhileStopped, true],
-  ['Tandem and its senders start with a clock that is off', 14_400, startsWrongWithSenders, false],
-  ['the clock of Tandem and its senders is off', 3600, jumpsWithSenders, false],
-  ['the clock of Tandem and its senders is off', -3600, jumpsWithSenders, false],
-])('rules work again after %s by %d s', async (_, off, fault, isSilent) => {
+test.each(
+  testCases(3, [
+    ['Tandem starts with a clock that is off', 3600, startsWrong, false],
+    ['Tandem starts without senders, with a clock that is off', 3600, startsWrong, true],
+    ['Tandem starts without senders, with a clock that is off', -3600, startsWrong, true],
+    ['no sender is heard while the clock is off', 7200, jumps, true],
+    ['Tandem is stopped after its clock was off', 3600, isPutRightWhileStopped, true],
+    ['Tandem and its senders start with a clock that is off', 14_400, startsWrongWithSenders, false],
+    ['the clock of Tandem and its senders is off', 3600, jumpsWithSenders, false],
+    ['the clock of Tandem and its senders is off', -3600, jumpsWithSenders, false],
+  ]),
+)('rules work again after %s by %d s', async (_, off, fault, isSilent) => {
   const arrival = (at: number): number => batched(isSilent && at > WRONG_AT - 10 ? Math.max(at, RIGHT_AT) : at);
   const queues = pair('c', 0, targets('x', 10, 0), arrival).map((queue) => ({ ...queue, until: END }));
   const pager = new Pager();

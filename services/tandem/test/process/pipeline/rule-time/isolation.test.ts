@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { Random, testRuns, testSeed } from '@tandem/testing';
+import { Random, testCases, testRuns, testSeed } from '@tandem/testing';
 
 import { countOver, sum } from './expected.ts';
 import { END, type Outcome, play, TROUBLES, worldOf } from './fleet.ts';
@@ -17,7 +17,7 @@ describe.each(Array.from({ length: testRuns(1) }, (_, run) => testSeed() + run))
     calm = await play(world);
   });
 
-  describe.each(Object.entries(TROUBLES))('while a cluster %s', (trouble, linkOf) => {
+  describe.each(testCases(2, Object.entries(TROUBLES)))('while a cluster %s', (trouble, linkOf) => {
     let troubled: Outcome;
     beforeAll(async () => {
       troubled = await play(world, linkOf(world));

@@ -1,5 +1,6 @@
 // Each sample's value is the second of its scrape. The cluster `edge` sends its last samples at second 100.
 import { beforeAll, describe, expect, test } from '@jest/globals';
+import { testCases } from '@tandem/testing';
 
 import { Pager } from './pager.ts';
 import { batched, pair, targets } from './pairs.ts';
@@ -45,7 +46,7 @@ async function play(queues: readonly Queue[], rows: readonly Row[]): Promise<Pla
   return { story, recorded };
 }
 
-describe.each([0, 1])('while one cluster is dead and another sends into partition %d', (partition) => {
+describe.each(testCases(1, [0, 1]))('while one cluster is dead and another sends into partition %d', (partition) => {
   const rows: readonly Row[] = [
     ['fires by what is left of all clusters', 'min(x and rate(x[1m])) > 150', 'firing'],
     ['fires because the live cluster has no such value', `absent(x < 200) and on () ${NOW} > 60`, 'firing'],
@@ -85,10 +86,12 @@ test('the alerts about a cluster that sends ever later begin and end', async () 
   expect(rows.map(([what]) => story(what))).toEqual(rows.map(([, , told]) => told));
 }, 120_000);
 
-test.each<readonly [string, (at: number) => number]>([
-  ['twice', (at) => at + Math.max(0, at - 100)],
-  ['four times', (at) => Math.max(at, Math.min(400, at + 3 * (at - 100)))],
-])(
+test.each(
+  testCases<readonly [string, (at: number) => number]>(1, [
+    ['twice', (at) => at + Math.max(0, at - 100)],
+    ['four times', (at) => Math.max(at, Math.min(400, at + 3 * (at - 100)))],
+  ]),
+)(
   'a link that takes %s as long resolves no alert on recorded series or a subquery',
   async (_, link) => {
     const rate = 'sum by (cluster) (rate(of_edge[1m]))';

@@ -1,5 +1,6 @@
 // A name is a cluster if a URL says so or an `up` bears it, unless `dedup.names` decides. Any other is just a label.
 import { describe, expect, test } from '@jest/globals';
+import { testCases } from '@tandem/testing';
 
 import { type Agent, Agents, type Labels, SCRAPE_INTERVAL, scraped } from './agents.ts';
 import { Pager } from './pager.ts';
@@ -58,7 +59,7 @@ test.each<[string, readonly string[], restartsAt: number | undefined]>([
   expect(await pagesOf(MISSED, senders, restartsAt)).toEqual(FIRED);
 });
 
-test.each([15, 60])(
+test.each(testCases(1, [15, 60]))(
   'the alerts of a removed target that was scraped every %d s end soon after its markers',
   async (every) => {
     const lastAt = 121;
@@ -99,10 +100,12 @@ async function storyOf(senders: readonly Agent[], dedup: object = {}): Promise<r
 
 const DB_IS_A_LABEL = { names: { labels: ['db'] } };
 
-describe.each([
-  ['a pair', ['a', 'b']],
-  ['a single Prometheus', [undefined]],
-])('if %s has a scrape target with another name', (_, replicas) => {
+describe.each(
+  testCases(1, [
+    ['a pair', ['a', 'b']],
+    ['a single Prometheus', [undefined]],
+  ]),
+)('if %s has a scrape target with another name', (_, replicas) => {
   /** It scrapes all of its targets at once. The other name's has `up` and `others`. */
   function server(others: readonly string[], removedAt: number, diesAt = Infinity): readonly Agent[] {
     return replicas.map((replica): Agent => {
@@ -158,23 +161,26 @@ describe.each([
     expect(pages.toSorted()).toEqual(['Has db', 'Has prod', 'Lacked edge', 'Lacks edge']);
   });
 
-  test.each(['30m', '2m'])('declaring the name a label ends its page, with the idle timeout %s', async (idle) => {
-    const pager = new Pager();
-    const interval = `${SCRAPE_INTERVAL}s`;
-    const groups = [{ name: 'fleet', interval, rules: [{ alert: 'Never', expr: 'x < 0' }] }];
-    const dedup = { idle_timeout: idle };
-    const { arrivals } = new Agents([...server(['x'], 50), BYSTANDER]);
-    const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager, dedup });
-    await stage.run(async () => {
-      await stage.passTo(210, 5);
-      Object.assign(dedup, DB_IS_A_LABEL);
-      stage.writeRules(groups, 'rules.yml');
-      await stage.restartAt(210);
-      await stage.passTo(270, 5);
-    });
-    expect(pager.pages.at(0)).toMatchObject({ name: 'TandemClusterSilent', cluster: 'db', isFiring: true });
-    expect(pager.pages.at(-1)).toMatchObject({ name: 'TandemClusterSilent', cluster: 'db', isFiring: false });
-  });
+  test.each(testCases(1, ['30m', '2m']))(
+    'declaring the name a label ends its page, with the idle timeout %s',
+    async (idle) => {
+      const pager = new Pager();
+      const interval = `${SCRAPE_INTERVAL}s`;
+      const groups = [{ name: 'fleet', interval, rules: [{ alert: 'Never', expr: 'x < 0' }] }];
+      const dedup = { idle_timeout: idle };
+      const { arrivals } = new Agents([...server(['x'], 50), BYSTANDER]);
+      const stage = new Stage({ rules: {}, groups, interval, requests: [], arrivals, pager, dedup });
+      await stage.run(async () => {
+        await stage.passTo(210, 5);
+        Object.assign(dedup, DB_IS_A_LABEL);
+        stage.writeRules(groups, 'rules.yml');
+        await stage.restartAt(210);
+        await stage.passTo(270, 5);
+      });
+      expect(pager.pages.at(0)).toMatchObject({ name: 'TandemClusterSilent', cluster: 'db', isFiring: true });
+      expect(pager.pages.at(-1)).toMatchObject({ name: 'TandemClusterSilent', cluster: 'db', isFiring: false });
+    },
+  );
 
   test.each([
     ['still has it', Infinity],
@@ -299,8 +305,11 @@ test.each([
   expect(await pagesOf('x > 200', [...old, agent])).toEqual(expect.arrayContaining(pages));
 });
 
-test.each([15, 60])('a pair that dies is missed beside an agent with other series every %d s', async (every) => {
-  const old = pair((at, show) => (at > 140 ? [] : [show(DB, ['up', 'y'])]));
-  const agent: Agent = { from: 31, scrape: (at) => ((at - 31) % every === 0 ? [scraped(at, AGENT, ['up'])] : []) };
-  expect(await pagesOf('x > 200', [...old, agent])).toEqual([SILENT]);
-});
+test.each(testCases(1, [15, 60]))(
+  'a pair that dies is missed beside an agent with other series every %d s',
+  async (every) => {
+    const old = pair((at, show) => (at > 140 ? [] : [show(DB, ['up', 'y'])]));
+    const agent: Agent = { from: 31, scrape: (at) => ((at - 31) % every === 0 ? [scraped(at, AGENT, ['up'])] : []) };
+    expect(await pagesOf('x > 200', [...old, agent])).toEqual([SILENT]);
+  },
+);

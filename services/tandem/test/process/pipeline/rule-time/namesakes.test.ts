@@ -1,5 +1,6 @@
 // A dead cluster pages as `absent(up)` would, whoever else sends series with its name.
 import { describe, expect, test } from '@jest/globals';
+import { testCases } from '@tandem/testing';
 
 import { type Agent, Agents, homeOf, type Labels, SCRAPE_INTERVAL, scraped } from './agents.ts';
 import { Pager } from './pager.ts';
@@ -32,12 +33,14 @@ function sixMinutes(stage: Stage): Promise<void> {
   return stage.passTo(360, SCRAPE_INTERVAL);
 }
 
-test.each([
-  ['an agent', 'an agent', AGENT, AGENT],
-  ['an agent', 'a pair', AGENT, REPLICA],
-  ['a pair', 'an agent', REPLICA, AGENT],
-  ['a pair', 'a pair', REPLICA, REPLICA],
-])('%s pages until it is retired, although %s goes on with its name and no up', async (_, __, dead, other) => {
+test.each(
+  testCases(2, [
+    ['an agent', 'an agent', AGENT, AGENT],
+    ['an agent', 'a pair', AGENT, REPLICA],
+    ['a pair', 'an agent', REPLICA, AGENT],
+    ['a pair', 'a pair', REPLICA, REPLICA],
+  ]),
+)('%s pages until it is retired, although %s goes on with its name and no up', async (_, __, dead, other) => {
   const namesake: Agent = { scrape: (at) => [scraped(at, { ...WATCHED, ...other, cluster: 'db' }, ['y'])] };
   const pages = await pagesOf(new Agents([dying(dead), namesake, BYSTANDER]), async (stage) => {
     await stage.passTo(600, SCRAPE_INTERVAL);

@@ -1,5 +1,6 @@
 // A scrape in second 91 of the test gives `x` the value 91, so a result shows which scrape the rule has read.
 import { expect, test } from '@jest/globals';
+import { testCases } from '@tandem/testing';
 
 import { Pager } from './pager.ts';
 import { batched, pair, targets } from './pairs.ts';
@@ -17,7 +18,7 @@ const fileOf = (name: string): readonly { readonly name: string }[] =>
     { name: 'other', rules: [{ record: 'highest', expr: 'max(x)' }] },
   ].map((group) => ({ ...group, interval: '15s' }));
 
-test.each([160, 190])(
+test.each(testCases(1, [160, 190]))(
   'a file and then its group are renamed, and a restart at %d s ends no series',
   async (restartAt) => {
     const requests = requestsOf(pair('prod', 1, targets('x', 15, 0), batched));

@@ -1,5 +1,6 @@
 // A cluster that gains or loses its replica label has the same series throughout, so no result or page shows that.
 import { expect, test } from '@jest/globals';
+import { testCases } from '@tandem/testing';
 
 import { type Agent, Agents, SCRAPE_INTERVAL, scraped } from './agents.ts';
 import { Pager } from './pager.ts';
@@ -39,12 +40,14 @@ function pagesOf({ pages }: Pager): readonly string[] {
 
 const FIRED = ['fleet has samples fires', 'own has samples fires'];
 
-test.each<[string, readonly Agent[], restartsAt: number]>([
-  ['a single server becomes a pair', [server(undefined, 1, 130), server('a', 140), server('b', 143)], 210],
-  ['its standby comes first', [server(undefined, 1, 220), server('a', 230), server('b', 113)], 150],
-  ['a pair becomes a single server', [server('a', 1, 130), server('b', 4, 130), server(undefined, 140)], 150],
-  ['the standby loses its label first', [server('a', 1, 220), server('b', 4, 100), server(undefined, 113)], 225],
-])('every series counts once if %s', async (_, servers, restartsAt) => {
+test.each(
+  testCases<[string, readonly Agent[], restartsAt: number]>(2, [
+    ['a single server becomes a pair', [server(undefined, 1, 130), server('a', 140), server('b', 143)], 210],
+    ['its standby comes first', [server(undefined, 1, 220), server('a', 230), server('b', 113)], 150],
+    ['a pair becomes a single server', [server('a', 1, 130), server('b', 4, 130), server(undefined, 140)], 150],
+    ['the standby loses its label first', [server('a', 1, 220), server('b', 4, 100), server(undefined, 113)], 225],
+  ]),
+)('every series counts once if %s', async (_, servers, restartsAt) => {
   const pager = new Pager();
   const stage = stageOf(servers, pager);
   await stage.run(async () => {
@@ -80,12 +83,14 @@ test('no alert sees a gap if vmagents take back the removal of their replica lab
 
 const ENDED = ['fleet has samples ends', ...FIRED, 'own has samples ends'].toSorted();
 
-test.each([
-  ['ci-17', 'a', ENDED],
-  ['ci-17', undefined, ENDED],
-  ['not-ci-17', 'a', ['TandemClusterSilent fires', ...FIRED]],
-  ['not-ci-17', undefined, ['TandemClusterSilent fires', ...FIRED]],
-])('if ci-.* is ephemeral, the end of %s with the replica %s gives %j', async (cluster, replica, pages) => {
+test.each(
+  testCases(2, [
+    ['ci-17', 'a', ENDED],
+    ['ci-17', undefined, ENDED],
+    ['not-ci-17', 'a', ['TandemClusterSilent fires', ...FIRED]],
+    ['not-ci-17', undefined, ['TandemClusterSilent fires', ...FIRED]],
+  ]),
+)('if ci-.* is ephemeral, the end of %s with the replica %s gives %j', async (cluster, replica, pages) => {
   const pager = new Pager();
   const stage = stageOf([server(replica, 1, 100, cluster)], pager, { ephemeral_clusters: ['ci-.*'] });
   await stage.run(async () => {

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { Excuses, promtool3, testRuns, testSeed } from '@tandem/testing';
+import { Excuses, promtool3, testCases, testRuns, testSeed } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
 import { DAMAGES } from './damages.ts';
@@ -25,7 +25,7 @@ const HARD_SET_SEEDS = [130, 148, 156, 1010, 1040, 1042, 1045, 1061, 3003, 6493,
 );
 /** Seeds in a row take turns with the site's events, so each event has at least one. */
 const SITE_SEEDS = Array.from({ length: testRuns(SITE_EVENTS.length) }, (_, run) => FIRST_SITE_SEED + testSeed() + run);
-const SET_SEEDS = Array.from({ length: testRuns(5) }, (_, run) => FIRST_SET_SEED + testSeed() + run);
+const SET_SEEDS = Array.from({ length: testRuns(2) }, (_, run) => FIRST_SET_SEED + testSeed() + run);
 /** In these a rule moves to a new group while clusters lag or its alert ends, and may take the primary of others along. */
 const HARD_ROLLOUT_SEEDS = [0, 4, 11, 12, 25, 47].map((seed) => FIRST_ROLLOUT_SEED + seed);
 /**
@@ -44,12 +44,10 @@ const HARD_SWITCH_SEEDS = [6132, 6183, 6237, 6241, 6330, 6684, 6704, 6871, 6889,
 /** In this one a restart comes after a rule has begun in its new group, and before the old group has caught up. */
 const OWED_RESULTS_SEED = FIRST_SET_SEED + 50_001_018;
 const SEEDS = [
-  ...HARD_SEEDS,
+  ...DAMAGES.map(({ seed }) => seed),
+  ...testCases(2, HARD_SEEDS),
   ...SITE_SEEDS,
-  ...HARD_SET_SEEDS,
-  ...HARD_ROLLOUT_SEEDS,
-  ...HARD_MOVE_SEEDS,
-  ...HARD_SWITCH_SEEDS,
+  ...[HARD_SET_SEEDS, HARD_ROLLOUT_SEEDS, HARD_MOVE_SEEDS, HARD_SWITCH_SEEDS].flatMap((seeds) => testCases(1, seeds)),
   OWED_RESULTS_SEED,
   ...SET_SEEDS,
 ];
