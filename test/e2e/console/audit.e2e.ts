@@ -11,7 +11,7 @@ import { browserProgram, openBrowser } from './browser.ts';
 const CONFIG = 'dedup: { fill: false }';
 const describeWith = await requires(browserProgram);
 
-describeWith('a gap that dedup was told not to fill, beside a target that differs by replica', () => {
+describeWith('a gap at a failover that dedup was told not to fill, beside a target that differs by replica', () => {
   const folder = tempDir('audit');
   const shiftFile = join(folder.path, 'shift');
   const run = (...args: readonly string[]): ReturnType<typeof runTandem> =>
@@ -37,10 +37,9 @@ describeWith('a gap that dedup was told not to fill, beside a target that differ
         ['a', startMs + second * 1000],
         ['b', startMs + second * 1000 + 5000],
       ] as const) {
+        if (replica === 'a' && second >= 180 && second < 240) continue;
         setClock(timeMs);
-        const metrics = replica === 'a' && (second === 180 || second === 195) ? ['memory'] : ['memory', 'load'];
-        for (const metric of metrics)
-          await write(tandem.url, { metric, cluster: 'prod', replica, timestampsMs: [timeMs] });
+        await write(tandem.url, { metric: 'load', cluster: 'prod', replica, timestampsMs: [timeMs] });
         const own = {
           labels: { instance: 'localhost:9090', job: 'self' },
           firstValue: second + (replica === 'a' ? 1e6 : 0),
@@ -59,7 +58,7 @@ describeWith('a gap that dedup was told not to fill, beside a target that differ
   test('is listed by ha audit, which exits with 1, and is an error of doctor', async () => {
     const [audit, doctor] = await Promise.all([run('ha', 'audit', 'prod', '-o', 'json'), run('doctor')]);
     expect([audit.exit.code, doctor.exit.code]).toEqual([1, 1]);
-    expect(audit.output).toMatch(/"series": 3,.*"kind": "gap",\s+"series": "load\{/su);
+    expect(audit.output).toMatch(/"series": 2,.*"kind": "gap",\s+"series": "load\{/su);
     expect(doctor.output).toMatch(/^FAILING +audit: 1 fault in 1 of 1 cluster .*\n.*anonymous\/prod has had gaps/mu);
     expect(doctor.output).toMatch(/^warning +losses: Samples were lost.*The audit found 1 fault in anonymous\/prod/msu);
   });

@@ -34,7 +34,7 @@ export function judgeAudit({ dedup }: DoctorConfig, { pairs, auditOf }: PairsSna
   const faulty = audits.filter((audit) => audit.faults > 0);
   const clusters = `${(faults === 0 ? audits : faulty).length} of ${plural(pairs.length, 'cluster')}`;
   const off = dedup.audit ? '' : 'switched off; before that, ';
-  const summary = `${off}${faults === 0 ? 'no gap' : plural(faults, 'fault')} in ${clusters} (${scope})`;
+  const summary = `${off}${faults === 0 ? 'no fault' : plural(faults, 'fault')} in ${clusters} (${scope})`;
   const differing = audits.flatMap(({ findings }) => findings);
   const more = differing.length > MAX_LISTED ? `; targets differ by replica in ${differing.length} clusters` : '';
   return { summary: summary + more, findings: [...pairFindingsOn(pairs, 'audit'), ...differing.slice(0, MAX_LISTED)] };

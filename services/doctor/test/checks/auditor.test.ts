@@ -2,7 +2,16 @@ import { describe, expect, test } from '@jest/globals';
 import { auditScope } from '@tandem/api/format';
 import { LogError } from '@tandem/log';
 import { Auditor, PairsReader, type PairsSnapshot } from '@tandem/pairs';
-import { onlyA, PairLog, scrapes, selfScrape, type Sent, type Shape, without } from '@tandem/pairs/test/audit/pair-log';
+import {
+  losing,
+  onlyA,
+  PairLog,
+  scrapes,
+  selfScrape,
+  type Sent,
+  type Shape,
+  without,
+} from '@tandem/pairs/test/audit/pair-log';
 import { clusterOutput, electionOutput, T0, TOPICS } from '@tandem/pairs/test/ha-log';
 import { auditRecord } from '@tandem/records';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
@@ -13,7 +22,7 @@ import { configFromText } from '../config.ts';
 
 const PROD = { tenant: 't', cluster: 'prod' };
 const LOAD = scrapes('load', 15, { end: 5400 });
-const HOLE = without(LOAD, 'a', 600, 630);
+const HOLE = losing(LOAD, 600, 630);
 
 /** A process in which dedup takes 1 s of CPU time a minute, and each record that the audit reads `recordMs`. */
 class Site {
@@ -106,17 +115,17 @@ class Site {
 const hasGaps = ({ pairs }: PairsSnapshot): boolean => pairs[0]?.findings.some((f) => f.verdict === 'gaps') === true;
 
 describe('the audit beside dedup', () => {
-  test('says for how long it has seen no gap', async () => {
+  test('says for how long it has seen no fault', async () => {
     const site = await (await new Site(LOAD).start()).runUntil(20);
     const pairs = await site.pairs();
     expect([hasGaps(pairs), await site.metric('last_fault')]).toEqual([false, undefined]);
-    expect(pairs.auditOf(PROD)).toMatchObject({ faults: 0, checkedMs: 950_000, seriesShare: 1 });
+    expect(pairs.auditOf(PROD)).toMatchObject({ faults: 0, checkedMs: 940_000, seriesShare: 1 });
   });
 
   test('reports a gap once within minutes, and remembers it across a restart for a day', async () => {
     const site = await (await new Site(HOLE).start()).runUntil(14);
     const foundAt = await site.metric('last_fault');
-    expect([foundAt, await site.metric('faults_total{kind="gap"}')]).toEqual([T0 / 1000 + 650, 1]);
+    expect([foundAt, await site.metric('faults_total{kind="gap"}')]).toEqual([T0 / 1000 + 640, 1]);
     await (await site.start()).runUntil(20);
     const pairs = await site.pairs();
     expect([hasGaps(pairs), await site.metric('last_fault')]).toEqual([true, foundAt]);
@@ -125,7 +134,7 @@ describe('the audit beside dedup', () => {
   });
 
   test('keeps the time of the fault fresh while a series is lost', async () => {
-    const site = await (await new Site(without(LOAD, 'a', 300)).start()).runUntil(35);
+    const site = await (await new Site(losing(LOAD, 300)).start()).runUntil(35);
     expect(await site.metric('last_fault')).toBeGreaterThan(T0 / 1000 + 1200);
   });
 
@@ -142,7 +151,7 @@ describe('the audit beside dedup', () => {
   });
 
   test.each([
-    [{}, 950_000],
+    [{}, 940_000],
     [{ audit_budget: 0 }, undefined],
   ])('checks a small installation whole, beyond its share of the CPU, with %j', async (dedup, checkedMs) => {
     const site = await new Site(LOAD).start(dedup);
@@ -161,7 +170,7 @@ describe('the audit beside dedup', () => {
   });
 
   test.each<Shape>([{}, { shards: 4 }])('checks around an election without any budget: %j', async (shape) => {
-    const site = await new Site(without(HOLE, 'a', 1500, 1530), shape).start({ audit_budget: 0 });
+    const site = await new Site(losing(HOLE, 1500, 1530), shape).start({ audit_budget: 0 });
     site.cpu.recordMs = 100;
     await site.runUntil(10);
     // Dedup shows the epoch a round before the election is in the log.
@@ -195,7 +204,7 @@ describe('the audit beside dedup', () => {
     await site.runUntil(15);
     site.isLogDown = false;
     await site.runUntil(16);
-    expect([await site.metric('failures_total'), hasGaps(await site.pairs())]).toEqual([2, true]);
+    expect([await site.metric('failures_total'), hasGaps(await site.pairs())]).toEqual([3, true]);
   });
 
   test('reads nothing when it is switched off, or nothing arrives', async () => {
@@ -209,19 +218,19 @@ describe('the audit beside dedup', () => {
 
 describe('doctor', () => {
   test('does not pass the audit before it has checked, then says how much, and fails for a fault', async () => {
-    const site = await (await new Site(HOLE).start()).runUntil(3);
+    const site = await (await new Site(HOLE).start()).runUntil(2);
     expect(await site.doctor()).toMatchObject({ state: 'skipped', summary: 'not checked yet' });
     await site.runUntil(7);
     expect(await site.doctor()).toMatchObject({
       state: 'ok',
-      summary: expect.stringMatching(/^no gap in 1 of 1 cluster \(all series for 3m/u),
+      summary: expect.stringMatching(/^no fault in 1 of 1 cluster \(all series for 3m/u),
     });
     await site.runUntil(14);
     expect(await site.doctor()).toMatchObject({ state: 'failing' });
   });
 
   test('waits for no result that the settings rule out, and still fails for a fault found before', async () => {
-    const site = await (await new Site(HOLE).start()).runUntil(3);
+    const site = await (await new Site(HOLE).start()).runUntil(2);
     expect(await site.doctor({ audit: false })).toMatchObject({ state: 'ok', summary: 'switched off' });
     expect(await site.doctor({ audit_budget: 0 })).toMatchObject({
       state: 'ok',

@@ -80,7 +80,6 @@ export class Auditor implements Component {
   }
 
   reload({ dedup }: PairsConfig): void {
-    if (dedup.seam_window !== this.#config.dedup.seam_window) this.#watches.clear();
     this.#config = { ...this.#config, dedup };
   }
 

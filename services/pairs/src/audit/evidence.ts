@@ -1,15 +1,19 @@
 // What the judges know about a series, and what they can find.
 import { FAR_AHEAD_MS, QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
 
-import type { Beginnings } from './beginnings.ts';
-import type { Falls } from './copies.ts';
 import type { Point } from './point-list.ts';
 import type { Replicas } from './replicas.ts';
-import type { Scrapes, Up } from './scrapes.ts';
 
 export const FAULT_KINDS = [
-  ...(['gap', 'stopped', 'false-end', 'missing', 'double', 'false-reset', 'invented'] as const),
-  ...(['mixed', 'two-spellings', 'spliced', 'late-end'] as const),
+  'gap',
+  'stopped',
+  'missing',
+  'late-end',
+  'false-end',
+  'double',
+  'invented',
+  'false-reset',
+  'spliced',
 ] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
@@ -24,26 +28,17 @@ export interface Fault {
 
 /** What the series with the same `job` and `instance` show together. */
 export interface GroupFacts {
-  /** Whether the replicas scrape different things under these labels, and whether any counter suggests so. */
+  /** Whether the replicas scrape different things under these labels. */
   readonly differs: boolean;
-  readonly mayDiffer: boolean;
-  falls(from: Point, to: Point): Falls;
-  /** Whether a replica sends a series that another one does not. */
-  hasMore(replica: number, than: number): boolean;
-  /** Whether a standby's scrape also came out in a series that the elected replica is sending. */
-  hasMoved(sample: Point, elected: number): boolean;
+  /** Whether each of the counters would go on rising if the output went from one replica's scrape to another's. */
+  continues(from: Point, to: Point, intervalMs: number): boolean;
 }
 
 /** What a sweep knows of the whole stream. */
 export interface Terms {
   readonly replicas: Replicas;
-  readonly scrapes: Scrapes;
-  readonly beginnings: Beginnings;
   /** The log time up to which dedup has processed the input. */
   readonly decidedMs: number;
-  readonly seamWindowMs: number;
-  /** Whether the operator has set that window, so that dedup also waits for a standby that is silent or behind. */
-  readonly isWindowChosen: boolean;
   /** Only samples that arrived in this range of log time can prove a fault. */
   readonly fromMs: number;
   readonly toMs: number;
@@ -54,45 +49,45 @@ export interface Evidence extends Terms {
   /** What each replica sent, in ascending order and without repeats. */
   readonly sent: readonly (readonly Point[])[];
   readonly isCounter: boolean;
-  /** Returns the `up` of the scrape that one of the series' samples came from, if it has one. */
-  readonly upsOf: (sample: Point) => readonly Up[];
+  /** The longest of the replicas' usual steps, and the shortest step of any. Both are Infinity if none is known. */
+  readonly intervalMs: number;
+  readonly shortestMs: number;
 }
 
-/** The output from one real sample to the next. */
+/** Two neighbouring samples or stale markers of the output. */
 export interface Stretch {
   readonly before: Point;
-  readonly marker: Point | undefined;
-  /** Undefined after the last sample. */
+  /** Undefined after the last one. */
   readonly after: Point | undefined;
-  /** Whether the output has not shown an interval since the series began, or began anew. */
-  readonly isNew: boolean;
 }
 
+/** Dedup holds a sample for up to this long while its sender catches up. */
+export const HELD_MS = 70_000;
 /** A series that pauses for longer than two of the longest intervals begins anew. */
 export const BREAK_MS = 2 * SLOWEST_SCRAPE_MS;
-/** So many steps on each side of a gap show the interval. */
+/** So many steps before a gap are kept, to show the interval. */
 export const STEPS = 8;
 
-/** Returns how long dedup may hold a sample back, including the time that it allows a sender's queues to differ. */
-export function patienceMs(seamWindowMs: number, intervalMs: number): number {
-  return seamWindowMs + 1.5 * intervalMs + 2 * QUEUES_APART_MS;
+/** Returns how long a sample may take to come out, including the time by which a sender's queues may differ. */
+export function patienceMs(intervalMs: number): number {
+  return HELD_MS + 1.5 * intervalMs + 2 * QUEUES_APART_MS;
 }
 
 export function isInRange({ atMs }: Point, { fromMs, toMs }: Pick<Terms, 'fromMs' | 'toMs'>): boolean {
   return atMs >= fromMs && atMs <= toMs;
 }
 
+/** Whether a sample can prove a fault. One from a clock that is far ahead cannot. */
+export function isUsable(point: Point, terms: Terms): boolean {
+  return point.timeMs <= point.atMs + FAR_AHEAD_MS && isInRange(point, terms);
+}
+
 /** Returns the input that an output was made from, unless dedup made it. */
-export function originOf({ replica, timeMs }: Point, sent: Evidence['sent']): Point | undefined {
-  return sent[replica]?.find((point) => point.timeMs === timeMs);
+export function originOf({ replica, timeMs, isStale }: Point, { sent }: Evidence): Point | undefined {
+  return sent[replica]?.find((point) => point.timeMs === timeMs && point.isStale === isStale);
 }
 
-/** A sample from a wrong clock cannot end a gap before its time has come. */
-export function arrivalOf(output: Point, { sent }: Evidence): number {
-  return Math.max((originOf(output, sent) ?? output).atMs, output.timeMs - FAR_AHEAD_MS);
-}
-
-/** Whether there is an `up`, and each one passes a check. */
-export function allUps(ups: readonly Up[], check: (up: Up) => boolean): boolean {
-  return ups.length > 0 && ups.every(check);
+/** Whether a sample's replica was elected when it arrived, as far as the output shows. */
+export function isOfElected({ replica, atMs }: Point, { replicas }: Terms): boolean {
+  return replicas.termAt(atMs)?.replica === replica;
 }

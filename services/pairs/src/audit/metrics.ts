@@ -5,7 +5,7 @@ const CLUSTER = ['user', 'cluster'] as const;
 export const AUDIT_METRICS = {
   faults: counter({
     name: 'tandem_audit_faults_total',
-    help: 'Faults in the audited series, by kind: gap, stopped, false-end, missing, double, false-reset, invented, mixed, two-spellings, spliced, late-end.',
+    help: 'Faults in the audited series, by kind: gap, stopped, missing, late-end, false-end, double, invented, false-reset, spliced.',
     labels: ['kind'],
   }),
   lastFault: gauge({

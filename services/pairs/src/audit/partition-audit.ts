@@ -88,8 +88,7 @@ export class PartitionAudit {
 
   /** The log time up to which the input has been judged. A series with a long interval trails it by 1.5 intervals. */
   get checkedUntilMs(): number {
-    const { toMs, seamWindowMs } = this.#options;
-    return Math.min(toMs, this.#atMs - patienceMs(seamWindowMs, 0));
+    return Math.min(this.#options.toMs, this.#atMs - patienceMs(0));
   }
 
   /**
@@ -115,7 +114,7 @@ export class PartitionAudit {
     };
     try {
       for await (const record of this.#records(topics.deduped, next.deduped, end)) {
-        if (isBody(record.headers)) await readInput(Number(record.headers[HEADER.sourceOffset]) + 1);
+        if (isBody(record.headers)) await readInput(causeOf(record) + 1);
         if (this.#isStopped) break;
         this.#addOutput(record);
         next.deduped = record.offset + 1;
@@ -234,9 +233,10 @@ export class PartitionAudit {
     this.#limitMemory();
   }
 
+  /** Guests belong to no stream, because they follow the election of the pair that sends them. */
   #streamOf({ key: streamKey }: LogRecord, headers: Omit<SamplesHeaders, 'downTargets'>): StreamAudit | undefined {
     const { tenant, pair, shard = null, span } = headers;
-    if (streamKey === null || pair === undefined || span === undefined) return undefined;
+    if (streamKey === null || pair === undefined || pair.isGuest === true || span === undefined) return undefined;
     const streamId = Buffer.from(streamKey).toString();
     if (streamId !== (this.#options.streamId ?? streamId)) return undefined;
     // A partition that was split still shows the input of its sibling.
@@ -247,10 +247,10 @@ export class PartitionAudit {
   }
 
   #step({ offset, timestampMs }: LogRecord): void {
-    const { toMs, seamWindowMs } = this.#options;
+    const { toMs } = this.#options;
     this.#steps = [...this.#steps.slice(-MAX_STEPS), { offset, atMs: timestampMs }];
     for (const stream of this.streams.values()) stream.sweep(this.#decidedMs(stream), false);
-    this.#isStopped ||= this.#atMs > toMs + patienceMs(seamWindowMs, SLOWEST_SCRAPE_MS) + STEP_MS;
+    this.#isStopped ||= this.#atMs > toMs + patienceMs(SLOWEST_SCRAPE_MS) + STEP_MS;
   }
 
   /** A shard that waits for its election has its output later than the rest of the partition. */
@@ -269,6 +269,11 @@ export class PartitionAudit {
     if (points > this.#options.maxPoints && largest !== undefined && largest.slice.bits < MAX_SLICE_BITS)
       largest.halve();
   }
+}
+
+/** Returns the offset in `samples` at which a record of `deduped` was emitted. */
+function causeOf({ headers }: LogRecord): number {
+  return Math.max(Number(headers[HEADER.sourceOffset]), readHeader(headers, 'fill') ?? -1);
 }
 
 /** Returns when a record came, Unix ms. If both ingest and the sender say much later, the log's clock was behind. */

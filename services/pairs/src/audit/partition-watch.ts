@@ -71,7 +71,7 @@ export class PartitionWatch {
   #running: Running | undefined;
   #neededMs = 0;
   /** The end of the time around the newest election. */
-  #owedUntilMs = 0;
+  #electionsUntilMs = 0;
 
   constructor(context: WatchContext, partition: number) {
     this.#context = context;
@@ -104,17 +104,20 @@ export class PartitionWatch {
   async turn(turn: Turn): Promise<void> {
     const { budget, metrics, now } = this.#context;
     if (!this.#isLoaded) await this.#load();
-    const owed = turn.elections !== undefined && turn.elections.toMs > this.untilMs ? turn.elections : undefined;
-    this.#owedUntilMs = owed?.toMs ?? -Infinity;
-    if (owed !== undefined && !budget.canBorrow) {
+    const unchecked = turn.elections !== undefined && turn.elections.toMs > this.untilMs ? turn.elections : undefined;
+    this.#electionsUntilMs = unchecked?.toMs ?? -Infinity;
+    if (unchecked !== undefined && !budget.canBorrow) {
       metrics.skippedElections.inc();
-      this.untilMs = owed.toMs;
+      this.untilMs = unchecked.toMs;
       this.#running = undefined;
       return;
     }
-    const mayBegin = owed !== undefined || (turn.mayBegin && budget.creditMs > this.#neededMs);
+    const mayBegin = unchecked !== undefined || (turn.mayBegin && budget.creditMs > this.#neededMs);
     if (this.#running === undefined && !mayBegin) return;
-    const running = (this.#running ??= this.#begin(Math.max(this.untilMs, owed?.fromMs ?? now() - REACH_MS), turn));
+    const running = (this.#running ??= this.#begin(
+      Math.max(this.untilMs, unchecked?.fromMs ?? now() - REACH_MS),
+      turn,
+    ));
     const { audit } = running;
     const creditMs = budget.creditMs;
     running.isPaused = !this.#mayGoOn() || !(await audit.advance(false));
@@ -125,12 +128,12 @@ export class PartitionWatch {
       return;
     }
     const isSample = [...audit.streams.values()].some(({ slice }) => slice.bits > 0);
-    const isTurnOver = owed === undefined && now() - running.beganMs > TURN_MS && (isSample || turn.isContested);
+    const isTurnOver = unchecked === undefined && now() - running.beganMs > TURN_MS && (isSample || turn.isContested);
     // An audit that the budget cannot keep up with ends, and the next one begins once enough is saved up.
-    const isBehind = owed === undefined && running.isPaused && now() - running.caughtUpMs >= REACH_MS;
+    const isBehind = unchecked === undefined && running.isPaused && now() - running.caughtUpMs >= REACH_MS;
     if (!running.isPaused) running.caughtUpMs = now();
     const isEnding = isBehind || isTurnOver;
-    await this.#store(running, isEnding || audit.checkedUntilMs >= (owed?.toMs ?? Infinity));
+    await this.#store(running, isEnding || audit.checkedUntilMs >= (unchecked?.toMs ?? Infinity));
     this.untilMs = Math.max(this.untilMs, audit.checkedUntilMs);
     running.spentMs += creditMs - budget.creditMs;
     // A short audit overstates the cost, because most of it goes into compiling the code.
@@ -140,8 +143,8 @@ export class PartitionWatch {
 
   #mayGoOn(): boolean {
     const { budget } = this.#context;
-    const isOwed = this.#owedUntilMs > (this.#running?.audit.checkedUntilMs ?? 0);
-    return isOwed ? budget.canBorrowNow : budget.creditMs > 0;
+    const isAroundElection = this.#electionsUntilMs > (this.#running?.audit.checkedUntilMs ?? 0);
+    return isAroundElection ? budget.canBorrowNow : budget.creditMs > 0;
   }
 
   #begin(fromMs: number, turn: Turn): Running {

@@ -2,10 +2,10 @@ import type { DedupedHeaders } from '@tandem/records';
 
 /** Dedup keeps far fewer replicas at a time. */
 const MAX_REPLICAS = 256;
-/** No series has a sample of a replica that has been silent for this long beyond the seam window. */
+/** No series has a sample of a replica that has been silent for this long. */
 const GONE_MS = 3_600_000;
 /** One request of a replica in so much time shows that it was sending. Half an hour of these is kept. */
-export const HEARD_EVERY_MS = 5000;
+const HEARD_EVERY_MS = 5000;
 const MAX_HEARD = 360;
 const MAX_TERMS = 64;
 
@@ -21,14 +21,9 @@ export interface Term {
 /** Numbers the replicas of a stream, and remembers when each was sending and which was elected. */
 export class Replicas {
   /** By the number of the replica, the log times of some of its requests, whichever series they had. */
-  readonly heardMs: number[][] = [];
-  readonly #seamWindowMs: number;
+  readonly #heardMs: number[][] = [];
   readonly #names: { readonly name: string; readonly usedMs: number }[] = [];
   readonly #terms: Term[] = [];
-
-  constructor(seamWindowMs: number) {
-    this.#seamWindowMs = seamWindowMs;
-  }
 
   get hasOutput(): boolean {
     return this.#terms.length > 0;
@@ -41,7 +36,7 @@ export class Replicas {
   /** Each series has a list for each number, so a new replica takes the number of one that is gone. It is -1 if none is free. */
   numberOf(name: string, atMs: number): number {
     const names = this.#names;
-    const goneMs = atMs - this.#seamWindowMs - GONE_MS;
+    const goneMs = atMs - GONE_MS;
     let number = names.findIndex((replica) => replica.name === name);
     if (number < 0) number = names.findIndex(({ usedMs }) => usedMs < goneMs);
     if (number < 0 && names.length < MAX_REPLICAS) number = names.length;
@@ -50,7 +45,7 @@ export class Replicas {
   }
 
   noteRequest(replica: number, atMs: number): void {
-    const heardMs = (this.heardMs[replica] ??= []);
+    const heardMs = (this.#heardMs[replica] ??= []);
     if (atMs < (heardMs.at(-1) ?? 0) + HEARD_EVERY_MS) return;
     heardMs.push(atMs);
     if (heardMs.length > MAX_HEARD) heardMs.shift();
@@ -72,8 +67,16 @@ export class Replicas {
     return term !== undefined && term.replica >= 0 ? term : undefined;
   }
 
+  /** Like {@link termAt}, but it also counts the fills with which an epoch has begun as part of its replica's term. */
+  winnerAt(atMs: number): Term | undefined {
+    const epoch = this.#terms.findLast(({ fromMs }) => fromMs <= atMs)?.epoch;
+    const parts = this.#terms.filter((term) => term.epoch === epoch);
+    const known = parts.find(({ replica }) => replica >= 0);
+    return known && { ...known, fromMs: parts[0]?.fromMs ?? known.fromMs };
+  }
+
   /** Whether a replica sent a request between two log times. */
   wasHeard(replica: number, fromMs: number, toMs: number): boolean {
-    return this.heardMs[replica]?.some((atMs) => atMs > fromMs && atMs < toMs) === true;
+    return this.#heardMs[replica]?.some((atMs) => atMs > fromMs && atMs < toMs) === true;
   }
 }

@@ -1,4 +1,4 @@
-import { dedupSettingsOf, type PairsConfig } from '../config.ts';
+import type { PairsConfig } from '../config.ts';
 import type { AuditSettings } from './stream-audit.ts';
 
 export function auditSettings(config: PairsConfig): AuditSettings & { readonly group: string } {
@@ -6,8 +6,6 @@ export function auditSettings(config: PairsConfig): AuditSettings & { readonly g
   return {
     group: `${stream.kafka.topic_prefix}dedup`,
     replicaLabel: dedup.replica_label,
-    seamWindowMs: dedupSettingsOf(config).seamWindowMs,
-    isWindowChosen: dedup.seam_window !== undefined,
     maxDecodedBytes: ingest.max_decoded_size,
   };
 }

@@ -23,11 +23,6 @@ export function isInSlice({ ending, bits, divided }: Slice, key: number, low: nu
   return ((word ^ ending) & ((1 << bits) - 1)) === 0;
 }
 
-/** Whether any series of a group can be in the slice. */
-export function touchesSlice(slice: Slice, key: number): boolean {
-  return isInSlice(slice, key, slice.ending);
-}
-
 export function halved({ ending, bits, divided }: Slice, largeKeys: readonly number[]): Slice {
   const added = largeKeys.map((key) => [key, (divided.get(key) ?? 0) | (1 << bits)] as const);
   return { ending, bits: bits + 1, divided: new Map([...divided, ...added]) };

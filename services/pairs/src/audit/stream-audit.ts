@@ -1,22 +1,17 @@
 import type { LogRecord } from '@tandem/log';
-import { START_TIME } from '@tandem/prometheus/series';
 import type { DedupedHeaders, DifferingTarget, SamplesHeaders } from '@tandem/records';
 import { inflate, type ItemView, type SampleVisitor, type SeriesView, visitSamples } from '@tandem/remote-write';
 
 import { AuditedSeries } from './audited-series.ts';
-import { Beginnings } from './beginnings.ts';
 import type { Fault, FaultKind, Terms } from './evidence.ts';
 import type { Point } from './point-list.ts';
 import { Replicas } from './replicas.ts';
-import { Scrapes } from './scrapes.ts';
 import { SeriesGroup, WEIGHTS } from './series-group.ts';
-import { DIVISIBLE_SERIES, halved, isInSlice, type Slice, touchesSlice } from './slice.ts';
+import { DIVISIBLE_SERIES, halved, isInSlice, type Slice } from './slice.ts';
 
 export interface AuditSettings {
   /** The label of the tenants that have none of their own. */
   readonly replicaLabel: string;
-  readonly seamWindowMs: number;
-  readonly isWindowChosen: boolean;
   readonly maxDecodedBytes: number;
 }
 
@@ -44,9 +39,6 @@ export function seriesId(high: number, low: number): number {
 const NAME = Buffer.from('__name__');
 const JOB = Buffer.from('job');
 const INSTANCE = Buffer.from('instance');
-const UP = Buffer.from('up');
-/** Each part of a divided group follows the group's `up` series as evidence, up to so many. */
-const MAX_WITNESSES = 16;
 /** The arrival of at most so many requests is kept until output has passed them. */
 const MAX_WAITING = 10_000;
 
@@ -69,8 +61,7 @@ export class StreamAudit {
   unreadable = 0;
   readonly #options: StreamOptions;
   readonly #groups = new Map<number, SeriesGroup>();
-  readonly #replicas: Replicas;
-  readonly #beginnings = new Beginnings();
+  readonly #replicas = new Replicas();
   #slice: Slice;
   /** The requests after the last one that had output. */
   readonly #waiting: { readonly offset: number; readonly atMs: number }[] = [];
@@ -83,7 +74,6 @@ export class StreamAudit {
     ({ tenant: this.tenant, cluster: this.cluster, shard: this.shard } = name);
     this.#options = options;
     this.#slice = options.slice;
-    this.#replicas = new Replicas(options.seamWindowMs);
   }
 
   get slice(): Slice {
@@ -109,10 +99,8 @@ export class StreamAudit {
     this.#replicas.noteRequest(replica, atMs);
     if (this.#waiting.length < MAX_WAITING) this.#waiting.push({ offset: record.offset, atMs });
     const replicaLabel = headers.replicaLabel ?? this.#options.replicaLabel;
-    this.#walk(record, headers, replicaLabel, (view, series, timeMs, item) => {
+    this.#walk(record, headers, replicaLabel, (_view, series, timeMs, item) => {
       const point: Point = { timeMs, value: item.value, isStale: item.stale, replica, atMs };
-      if (view.isNamed(UP)) this.#beginnings.noteUp(seriesId(view.high, view.low), point, () => view.label(JOB));
-      if (series === undefined) return;
       if (series.offset < 0) series.isCounter = item.monotonic;
       series.offset = record.offset;
       series.addSent(point);
@@ -125,34 +113,24 @@ export class StreamAudit {
     const atMs = isCarried ? nowMs : (this.#reach(Math.max(headers.sourceOffset, headers.fill ?? -1)) ?? nowMs);
     if (!isCarried) this.#replicas.noteOutput(replica, headers, atMs);
     this.#walk(record, headers, null, (view, series, timeMs, item) => {
-      if (series === undefined) return;
       const point: Point = { timeMs, value: item.value, isStale: item.stale, replica, atMs };
       const fault = series.addOutput(point, isCarried || headers.outOfOrder === true, this.#options);
-      if (fault !== undefined && this.#isOwn(view.hashOf(JOB, INSTANCE), series)) {
-        this.#report(fault, seriesId(view.high, view.low), series);
-      }
+      if (fault !== undefined) this.#report(fault, seriesId(view.high, view.low), series);
     });
   }
 
-  /** No series forgets anything before all have been judged, because each is evidence for others. */
+  /** No series of a group forgets anything before all have been judged, because each is evidence for the others. */
   sweep(decidedMs: number, isLast: boolean): void {
-    const { seamWindowMs, isWindowChosen, fromMs, toMs } = this.#options;
-    const ups = [...this.#groups.values()].flatMap((group) => [...group.ups.values()]);
-    const witnesses = { replicas: this.#replicas, beginnings: this.#beginnings, scrapes: new Scrapes(ups) };
-    const terms: Terms = { decidedMs, seamWindowMs, isWindowChosen, fromMs, toMs, ...witnesses };
-    for (const [key, group] of this.#groups) {
-      group.judge(terms, isLast, (fault, id, series) => {
-        if (this.#isOwn(key, series)) this.#report(fault, id, series);
-      });
-    }
-    this.#beginnings.forget(decidedMs);
+    const { fromMs, toMs } = this.#options;
+    const terms: Terms = { decidedMs, fromMs, toMs, replicas: this.#replicas };
     this.points = 0;
     this.lost = 0;
     for (const [key, group] of this.#groups) {
+      group.judge(terms, isLast, (fault, id, series) => this.#report(fault, id, series));
       group.forget(terms);
       if (group.series.size === 0) this.#groups.delete(key);
       else this.points += group.points;
-      for (const series of group.series.values()) this.lost += Number(series.isLost && this.#isOwn(key, series));
+      for (const series of group.series.values()) this.lost += Number(series.isLost);
     }
   }
 
@@ -167,10 +145,7 @@ export class StreamAudit {
     );
     this.points = 0;
     for (const [key, group] of this.#groups) {
-      for (const [id, series] of group.series) {
-        const isWitness = series.isUp && touchesSlice(this.#slice, key) && group.ups.size <= MAX_WITNESSES;
-        if (!isWitness && !this.#isOwn(key, series)) group.delete(id);
-      }
+      for (const [id, { low }] of group.series) if (!isInSlice(this.#slice, key, low)) group.series.delete(id);
       if (group.series.size === 0) this.#groups.delete(key);
       else this.points += group.points;
     }
@@ -198,37 +173,25 @@ export class StreamAudit {
     return this.#reachedMs;
   }
 
-  #follows(view: SeriesView, key: number, isUp: boolean): boolean {
-    if (isInSlice(this.#slice, key, view.low)) return true;
-    if (!isUp || !touchesSlice(this.#slice, key)) return false;
-    const ups = this.#groups.get(key)?.ups;
-    return ups === undefined || ups.size < MAX_WITNESSES || ups.has(seriesId(view.high, view.low));
-  }
-
-  /** Whether a series is judged in this slice, and not only followed as evidence. */
-  #isOwn(key: number, { low }: AuditedSeries): boolean {
-    return isInSlice(this.#slice, key, low);
-  }
-
-  /** Passes on the samples of the followed series, and those of any other `up` without a series. */
+  /** Passes on the samples of the followed series. */
   #walk(
     { value }: LogRecord,
     { protocol }: Pick<SamplesHeaders, 'protocol'>,
     replicaLabel: string | null,
-    add: (view: SeriesView, series: AuditedSeries | undefined, timeMs: number, item: ItemView) => void,
+    add: (view: SeriesView, series: AuditedSeries, timeMs: number, item: ItemView) => void,
   ): void {
     let view: SeriesView;
-    let series: AuditedSeries | undefined;
+    let series: AuditedSeries;
     const visitor: SampleVisitor = {
       series: (next) => {
         view = next;
         const key = view.hashOf(JOB, INSTANCE);
-        const isUp = view.isNamed(UP);
-        series = this.#follows(view, key, isUp) ? this.#seriesOf(view, key, isUp) : undefined;
-        return series !== undefined || isUp;
+        if (!isInSlice(this.#slice, key, view.low)) return false;
+        series = this.#seriesOf(view, key);
+        return true;
       },
       sample: (timeMs, item) => {
-        if (series !== undefined) this.points++;
+        this.points++;
         add(view, series, timeMs, item);
       },
     };
@@ -238,7 +201,7 @@ export class StreamAudit {
     if (!walked.ok || !walked.value.ok) this.unreadable++;
   }
 
-  #seriesOf(view: SeriesView, key: number, isUp: boolean): AuditedSeries {
+  #seriesOf(view: SeriesView, key: number): AuditedSeries {
     let group = this.#groups.get(key);
     if (group === undefined) {
       group = new SeriesGroup(view.label(JOB), view.label(INSTANCE));
@@ -248,11 +211,10 @@ export class StreamAudit {
     const id = seriesId(view.high, view.low);
     let series = group.series.get(id);
     if (series === undefined) {
-      series = new AuditedSeries(view.low, group.job, isUp);
-      group.add(id, series);
-      if (view.label(NAME) === START_TIME) group.startTime = series;
+      series = new AuditedSeries(view.low);
+      group.series.set(id, series);
       group.isScraped ||= !view.label(NAME).includes(':');
-      this.seen += Number(this.#isOwn(key, series));
+      this.seen++;
       this.points += WEIGHTS.series;
     }
     return series;

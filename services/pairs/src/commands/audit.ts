@@ -62,7 +62,7 @@ export function auditAnswer(name: ClusterName, audit: ClusterAudit): Answer {
   const scope = `${series} series${isChecked ? ` from ${formatTime(fromMs)} to ${formatTime(toMs)}` : ''}`;
   if (total === 0) {
     const why = series === 0 ? 'dedup has read no samples of the cluster in this range' : 'the range is too recent';
-    return { result, text: isChecked ? `No gap in ${scope}.` : `Nothing was checked in full: ${why}.`, notes };
+    return { result, text: isChecked ? `No fault in ${scope}.` : `Nothing was checked in full: ${why}.`, notes };
   }
   const kinds = Object.entries(counts).map(([kind, count]) => `${count} ${kind}`);
   const table = formatTable(['FAULT', 'AFTER', 'WIDTH', 'REPLICA', 'SAMPLE', 'SERIES'], faults.map(rowOf));

@@ -87,9 +87,9 @@ function copyJson(copy: JudgedCopy, partition: number): unknown {
   };
 }
 
-function nearestJson({ of, output }: Nearest): unknown {
+function nearestJson({ output }: Nearest): unknown {
   const { timestampMs, kind, replica, epoch, offset, reason = null } = output;
-  return { of, time: rfc3339(timestampMs), kind, replica, epoch, deduped_offset: offset, reason };
+  return { time: rfc3339(timestampMs), kind, replica, epoch, deduped_offset: offset, reason };
 }
 
 function valueJson(sample: SeriesSample): { readonly value: string | null; readonly kind: SampleKind } {

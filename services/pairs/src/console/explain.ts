@@ -92,7 +92,7 @@ function fatesOf({ copies, unmatched, partition }: Explanation, hasOffsets: bool
       value: formatValue(output),
       isEmitted: true,
       reason: originText(output),
-      replica: output.origin.startsWith('made-') ? null : output.replica,
+      replica: output.origin === 'made-by-dedup' ? null : output.replica,
     })),
   ];
 }

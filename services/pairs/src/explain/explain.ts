@@ -78,9 +78,9 @@ export async function findExplanation(
   const applicable = applicableElections(result, findSpreadState(state.clusters, name), elected.elections);
   const { outputs } = found;
   const isShown = ({ timestampMs }: SeriesSample): boolean => Math.abs(timestampMs - timeMs) <= windowMs;
-  const { reached, targetOutputs, hasMoreDeduped } = read;
+  const { reached, hasMoreDeduped } = read;
   const position = Math.max(result.position ?? 0, reached + 1);
-  const evidence = { ...applicable.evidence, outputs, targetOutputs, position, hasMoreDeduped };
+  const evidence = { ...applicable.evidence, outputs, position, hasMoreDeduped };
   const explanation: Explanation = {
     name,
     partition: location.partition,

@@ -10,10 +10,11 @@ import {
   type SampleSpan,
   shardKey,
 } from '@tandem/records';
+import type { DecodedSeries } from '@tandem/remote-write';
 
 import type { ClusterName } from '../clusters/cluster-name.ts';
 import type { HaTopics } from '../topics.ts';
-import { decodeBody, type TargetSeries } from './decode-body.ts';
+import { decodeBody } from './decode-body.ts';
 import { type FoundSeries, type SampleOutput, samplesOf, type SeriesSample } from './samples.ts';
 import type { LoggedBarrier } from './shard-elections.ts';
 
@@ -55,8 +56,6 @@ export interface SeriesRead {
   readonly hasMoreDeduped: boolean;
   /** The highest `samples` offset from which something was emitted, or -1. */
   readonly reached: number;
-  /** For each record of `deduped` with the series' target, the samples of one of the target's series. */
-  readonly targetOutputs: readonly SampleOutput[];
   /** The cluster's samples around the time that a series limit has dropped. */
   readonly overLimit: number;
   readonly unreadable: { readonly samples: number; readonly deduped: number };
@@ -71,14 +70,13 @@ export async function readSeries(reader: RecordReader, request: SeriesRequest): 
   const deduped = await forEachRecord(reader, request, request.topics.deduped, (record) => {
     search.onDedupedRecord(record);
   });
-  const { reached, targetOutputs, barriers, overLimit, unreadable } = search;
+  const { reached, barriers, overLimit, unreadable } = search;
   return {
     samples,
     fromMs: searchStartMs(request),
     barriers,
     hasMoreDeduped: deduped.hasMore,
     reached,
-    targetOutputs,
     overLimit,
     unreadable,
   };
@@ -111,10 +109,7 @@ const latin1 = new TextDecoder('latin1');
 class SeriesSearch {
   readonly #request: SeriesRequest;
   readonly #streamId: string;
-  /** The key of the series' target, once a copy has been found. */
-  #target: number | undefined;
   reached = -1;
-  readonly targetOutputs: SampleOutput[] = [];
   readonly barriers: LoggedBarrier[] = [];
   overLimit = 0;
   readonly unreadable = { samples: 0, deduped: 0 };
@@ -143,10 +138,9 @@ class SeriesSearch {
     const { offset, timestampMs: appendedMs } = record;
     if (this.#overlapsWindow({ minTimestampMs: appendedMs, maxTimestampMs: appendedMs }))
       this.overLimit += decoded.headers.overLimit ?? 0;
-    for (const series of this.#decode(record, decoded.headers, replicaLabel, 'samples')) {
+    for (const series of this.#decode(record, decoded.headers, 'samples')) {
       if (!found.isMatch(series)) continue;
       const shown = samplesOf(series).filter((sample) => this.#isShown(sample));
-      if (shown.length > 0) this.#target = series.target;
       found.addCopies(
         { ...series, labels: series.labels.filter((label) => label.name !== replicaLabel) },
         shown.map((sample) => ({ ...sample, replica: pair.replica, appendedMs, offset })),
@@ -178,19 +172,15 @@ class SeriesSearch {
     const { found } = this.#request;
     if (epoch !== null) this.reached = Math.max(sourceOffset, this.reached);
     const origin = { epoch, replica: pair?.replica ?? null, offset: record.offset, sourceOffset };
-    const outputsOf = (series: TargetSeries): readonly SampleOutput[] =>
-      samplesOf(series).map((sample) => ({ ...sample, ...origin, filled: fill !== undefined, reason, outOfOrder }));
-    const all = this.#decode(record, headers, null, 'deduped');
-    for (const series of all.filter((each) => found.isMatch(each))) {
-      const outputs = outputsOf(series);
+    const how = { filled: fill !== undefined, reason, outOfOrder };
+    for (const series of this.#decode(record, headers, 'deduped').filter((each) => found.isMatch(each))) {
+      const outputs = samplesOf(series).map((sample): SampleOutput => ({ ...sample, ...origin, ...how }));
       found.addOutputs(
         series,
         outputs,
         outputs.some((sample) => this.#isShown(sample)),
       );
     }
-    const sibling = all.find((series) => series.target === this.#target && !found.isMatch(series));
-    if (sibling !== undefined) this.targetOutputs.push(...outputsOf(sibling));
   }
 
   #isShown({ timestampMs }: SeriesSample): boolean {
@@ -206,12 +196,10 @@ class SeriesSearch {
   #decode(
     { value }: LogRecord,
     { protocol, span }: SamplesHeaders | DedupedHeaders,
-    replicaLabel: string | null,
     topic: 'samples' | 'deduped',
-  ): readonly TargetSeries[] {
+  ): readonly DecodedSeries[] {
     if (!this.#overlapsWindow(span)) return [];
-    const series =
-      value === null ? undefined : decodeBody(value, protocol, replicaLabel, this.#request.maxDecodedBytes);
+    const series = value === null ? undefined : decodeBody(value, protocol, this.#request.maxDecodedBytes);
     if (series === undefined) this.unreadable[topic]++;
     return series ?? [];
   }

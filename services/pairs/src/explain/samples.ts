@@ -29,9 +29,9 @@ export interface SampleOutput extends SeriesSample {
   /** The offsets of its record in `deduped` and of the source record in `samples`. */
   readonly offset: number;
   readonly sourceOffset: number;
-  /** Whether it closed a hole in its series, or was emitted after waiting for that. */
+  /** Whether its record has the header `fill`, so that it did not pass on arrival. */
   readonly filled: boolean;
-  /** Absent if it passed on arrival, and in the records of older builds. */
+  /** Absent if it passed on arrival, or if its record has no reason that is known. */
   readonly reason: MergeReason | undefined;
   /** Whether its record is marked as out of order. */
   readonly outOfOrder: boolean;

@@ -39,7 +39,7 @@ function emittedText(verdict: EmittedVerdict): string {
   if (kind === 'read-again') return `emitted, read again at the switch of epoch ${epoch}${reason}`;
   const order = kind === 'emitted' && verdict.outOfOrder ? ', out of order' : '';
   const under = epoch === null ? ', unpaired' : ` under epoch ${epoch}`;
-  const filled = kind === 'filled' ? `, filled${reason || ': its series had a hole or seemed to end'}` : reason;
+  const filled = kind === 'filled' ? `, filled${reason}` : reason;
   return `emitted${order}${under}${filled}`;
 }
 
@@ -48,11 +48,11 @@ function passedOverText(verdict: PassedOver): string {
     case 'standby':
       return `standby: ${verdict.elected} was elected (epoch ${verdict.epoch})`;
     case 'held-in-fill':
-      return `held back: its target was filled from ${verdict.standby} (epoch ${verdict.epoch})`;
+      return `dropped: its series was filled from ${verdict.standby} (epoch ${verdict.epoch})`;
     case 'held-back':
       return `held back at the switch of epoch ${verdict.epoch}`;
     case 'waiting':
-      return `may wait for the other replicas: nothing newer has been emitted (epoch ${verdict.epoch})`;
+      return `may wait for older samples: nothing newer has been emitted (epoch ${verdict.epoch})`;
     case 'unknown':
       return verdict.detail;
   }
@@ -60,9 +60,8 @@ function passedOverText(verdict: PassedOver): string {
 
 function nearestText(nearest: Nearest | undefined): string {
   if (nearest === undefined) return '';
-  const { of, output, distanceMs } = nearest;
-  const what =
-    of === 'target' ? 'another series of its target' : output.kind === 'stale' ? 'a stale marker' : 'a sample';
+  const { output, distanceMs } = nearest;
+  const what = output.kind === 'stale' ? 'a stale marker' : 'a sample';
   const side = distanceMs < 0 ? 'earlier' : 'later';
   const when = distanceMs === 0 ? 'at the same time' : `${formatSpan(Math.abs(distanceMs))} ${side}`;
   return `; nearest output: ${what} from ${output.replica ?? 'an unpaired sender'}, ${when}${reasonText(output.reason)}`;
@@ -85,8 +84,8 @@ export const VERDICT_WORDS: Readonly<Record<Exclude<Verdict, EmittedVerdict>['ki
   'out-of-order': 'out of order',
   older: 'older than the last emitted sample',
   'held-back': 'held back at a switch',
-  'held-in-fill': 'held back while its target was filled',
-  waiting: 'may wait for the other replicas',
+  'held-in-fill': 'dropped beside a fill',
+  waiting: 'may wait for older samples',
   unelected: 'waits for an election',
   'not-yet': 'not processed yet',
   unknown: 'reason unknown',

@@ -4,9 +4,8 @@ import type { Election, MergeReason } from '@tandem/records';
 
 import type { SampleCopy, SampleOutput } from './samples.ts';
 
-/** The emitted sample that is closest in time to a copy. It is of another series of the target if that is closer. */
+/** The emitted sample of its series that is closest in time to a copy. */
 export interface Nearest {
-  readonly of: 'series' | 'target';
   readonly output: SampleOutput;
   /** Negative if it is older than the copy. */
   readonly distanceMs: number;
@@ -19,7 +18,7 @@ export type EmittedVerdict = { readonly deduped: number; readonly reason?: Merge
     | { readonly kind: 'emitted'; readonly epoch: number | null; readonly outOfOrder: boolean }
     /** It arrived from a standby and was emitted under a later epoch. */
     | { readonly kind: 'read-again'; readonly epoch: number }
-    /** It closed a hole, or was emitted after waiting for that. */
+    /** It arrived from a standby, and filled a hole. */
     | { readonly kind: 'filled'; readonly epoch: number }
   );
 
@@ -68,8 +67,6 @@ export interface Evidence {
   readonly ends?: readonly number[];
   /** The series' known emitted samples, in log order. */
   readonly outputs: readonly SampleOutput[];
-  /** Emitted samples that stand for the scrapes of its target. */
-  readonly targetOutputs: readonly SampleOutput[];
   /** The offset in `samples` up to which dedup is known to have read. */
   readonly position: number;
   /** Whether `deduped` has records after the range read. */
@@ -107,14 +104,16 @@ function isOutputOf(copy: SampleCopy, output: SampleOutput): boolean {
 
 /** The source offset of such a stale marker only says when it was made. */
 export function isMadeByDedup({ reason }: SampleOutput): boolean {
-  return reason === 'lacking' || reason === 'orphan';
+  return reason === 'orphan';
 }
 
 /** @param laterEpoch the first epoch that began after the sample had arrived */
 function emittedVerdict(output: SampleOutput, laterEpoch = Infinity): EmittedVerdict {
   const { epoch, offset: deduped, reason, filled, outOfOrder } = output;
-  if (epoch !== null && filled) return { kind: 'filled', epoch, deduped, reason };
-  if (epoch !== null && epoch >= laterEpoch) return { kind: 'read-again', epoch, deduped, reason };
+  const isFill = filled && reason !== 'order' && reason !== 'election';
+  if (epoch !== null && isFill) return { kind: 'filled', epoch, deduped, reason };
+  if (epoch !== null && (epoch >= laterEpoch || reason === 'election'))
+    return { kind: 'read-again', epoch, deduped, reason };
   return { kind: 'emitted', epoch, deduped, reason, outOfOrder };
 }
 
@@ -142,11 +141,9 @@ function notEmittedVerdict(copy: SampleCopy, elected: Election, evidence: Eviden
   return overtaken(copy, epoch, outputs) ?? { kind: 'unknown', detail: unknownDetail(epoch, hasMoreDeduped), nearest };
 }
 
-function nearestTo(copy: SampleCopy, { outputs, targetOutputs }: Evidence): Nearest | undefined {
-  const output = closest(copy, [...outputs, ...targetOutputs]);
-  if (output === undefined) return undefined;
-  const of = outputs.includes(output) ? 'series' : 'target';
-  return { of, output, distanceMs: output.timestampMs - copy.timestampMs };
+function nearestTo(copy: SampleCopy, { outputs }: Evidence): Nearest | undefined {
+  const output = closest(copy, outputs);
+  return output && { output, distanceMs: output.timestampMs - copy.timestampMs };
 }
 
 /** Of two outputs that are equally close, the first wins. */

@@ -28,6 +28,8 @@ export interface Sent {
   /** For output that did not pass on arrival. */
   readonly isFill?: boolean;
   readonly epoch?: number;
+  /** Whether dedup loses it, although its replica is elected. */
+  readonly isLost?: boolean;
 }
 
 /** Replica a scrapes on the interval, and b a third of it later. */
@@ -78,6 +80,11 @@ export function selfScrape(end = 1200): Sent[] {
 /** Leaves out what a replica would have sent in a span of time. */
 export function without(sent: readonly Sent[], replica: string, from: number, to = Infinity): Sent[] {
   return sent.filter((one) => one.replica !== replica || one.at < from || one.at >= to);
+}
+
+/** Makes dedup lose what replica a sends in a span of time. */
+export function losing(sent: readonly Sent[], from: number, to = Infinity): Sent[] {
+  return sent.map((one) => (one.replica === 'a' && one.at >= from && one.at < to ? { ...one, isLost: true } : one));
 }
 
 export const SETTINGS = auditSettings(configWith());
@@ -232,9 +239,9 @@ export class PairLog extends SamplesLog {
   }
 }
 
-/** Emits what replica a sends, and nothing else. */
+/** Emits what replica a sends, unless it is lost, and nothing else. */
 export function onlyA(one: Sent): readonly Sent[] {
-  return one.replica === 'a' ? [one] : [];
+  return one.replica === 'a' && one.isLost !== true ? [one] : [];
 }
 
 /** Lists faults as `kind series from-to`, in seconds after T0. */

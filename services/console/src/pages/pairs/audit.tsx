@@ -17,10 +17,8 @@ const KINDS = new Map([
   ['double', 'a double'],
   ['false-reset', 'a false counter reset'],
   ['invented', 'a sample that nobody sent'],
-  ['mixed', 'a target mixed from two replicas'],
-  ['two-spellings', 'two replicas’ spellings together'],
   ['spliced', 'another replica’s counter spliced in'],
-  ['late-end', 'a late stale marker'],
+  ['late-end', 'a lost stale marker'],
 ]);
 
 function widthSeconds({ fromMs, toMs }: AuditFault): number | null {
@@ -62,7 +60,7 @@ export function Audit({ audit }: { readonly audit: PairAudit | null }): JSX.Elem
   }
   const { faults, examples, findings, untilMs } = audit;
 
-  const verdict = faults === 0 ? 'No gap' : plural(faults, 'fault');
+  const verdict = faults === 0 ? 'No fault' : plural(faults, 'fault');
   return (
     <Card title="Audit" aside={<Badge health={faults === 0 ? 'ok' : 'failing'}>{verdict.toLowerCase()}</Badge>}>
       <p>
