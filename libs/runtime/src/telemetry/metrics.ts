@@ -11,9 +11,19 @@ import {
 import { joinValues, type MetricValues, VanishedCounts } from './metric-values.ts';
 
 /**
- * `promtool check metrics` rejects gauges named `_total`. The gauges without the suffix have the same data by type.
+ * `promtool check metrics` rejects gauges named `_total`, and names that end in their type. The gauges without `_total`
+ * have the same data by type.
  */
-const MISNAMED = ['nodejs_active_handles_total', 'nodejs_active_requests_total', 'nodejs_active_resources_total'];
+const MISNAMED = [
+  'nodejs_active_handles_total',
+  'nodejs_active_requests_total',
+  'nodejs_active_resources_total',
+  'nodejs_eventloop_utilization_summary',
+  'nodejs_eventloop_utilization_histogram',
+];
+
+/** The longest delay of a timer. The library would wake the process every 100 ms to sample the loop's utilization. */
+const NEVER_MS = 2 ** 31 - 1;
 
 /** The event loop's delay is sampled this often. The default of 10 ms would be most of an idle process' work. */
 const LOOP_SAMPLE_MS = 200;
@@ -172,7 +182,11 @@ class PromMetrics implements Metrics {
   }
 
   collectProcess(): void {
-    collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: LOOP_SAMPLE_MS });
+    collectDefaultMetrics({
+      register: this.#registry,
+      eventLoopMonitoringPrecision: LOOP_SAMPLE_MS,
+      eventLoopUtilizationTimeout: NEVER_MS,
+    });
     // Node.js reports the time between two samples, of which only the excess is a delay.
     for (const name of LOOP_DELAYS) {
       const delay = this.#registry.getSingleMetric(name) as Gauge<string>;

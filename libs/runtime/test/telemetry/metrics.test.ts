@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 
 import { counter, createMetrics, gauge, histogram } from '../../src/telemetry/index.ts';
 
@@ -13,6 +13,18 @@ describe('metrics', () => {
     // Without a sample yet, Node.js reports 511 ns as each percentile.
     const text = await createMetrics({ version: '1.2.3', revision: 'abc', processMetrics: true }).render();
     expect(text).toMatch(/^nodejs_eventloop_lag_p99_seconds 0$/m);
+  });
+
+  test('of Node.js have no type in their names, which promtool rejects', async () => {
+    expect(await createMetrics({ version: '1' }).render()).not.toMatch(/^# TYPE \S+_(?:summary|histogram) /m);
+  });
+
+  test('do not wake an idle process with a timer', () => {
+    const timers = jest.spyOn(globalThis, 'setInterval');
+    createMetrics({ version: '1' });
+    const delaysMs = timers.mock.calls.map(([, delayMs = 0]) => delayMs);
+    timers.mockRestore();
+    expect(delaysMs.filter((delayMs) => delayMs < 60_000)).toEqual([]);
   });
 
   test('are rendered from their definitions', async () => {
