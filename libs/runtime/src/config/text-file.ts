@@ -2,22 +2,22 @@ import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
 
 /**
- * Reads a hand-edited file in UTF-8, with or without a byte-order mark, or in UTF-16 with one.
+ * Reads a hand-edited file in UTF-8. The text has no byte-order mark, and its lines end in `\n`.
  *
  * @throws {Error} naming the file and the badly encoded line, but never the content
  */
 export function readTextFile(path: string): string {
   const bytes = readBytes(path);
-  const line = firstUnreadableLine(bytes);
-  if (line > 0) throw new Error(`${path}:${line}: unknown encoding: save the file as UTF-8`);
-  const text = decode(bytes);
-  // Go's YAML parser treats a bare carriage return as a line break. Ours would see one long line.
-  return text.includes('\n') ? text : text.replaceAll('\r', '\n');
+  // A file in UTF-16 without a byte-order mark is valid UTF-8, but it is full of NULs.
+  if (!isUtf8(bytes) || bytes.includes(0)) throw encodingError(path, bytes);
+  return decode(bytes);
 }
 
-/** Reads certificates or a key. The encoding is not checked, because bundles have comments in any encoding. */
+/** Reads certificates or a key. Invalid UTF-8 is accepted, because bundles have comments in Latin-1. */
 export function readPemFile(path: string): string {
-  return decode(readBytes(path));
+  const bytes = readBytes(path);
+  if (bytes.includes(0)) throw encodingError(path, bytes);
+  return decode(bytes);
 }
 
 /** Reads a password or a token without the white space around it, as Prometheus does. */
@@ -36,30 +36,12 @@ function readBytes(path: string): Buffer {
   return readFileSync(path);
 }
 
-function detectEncoding([first, second]: Buffer): string {
-  if (first === 0xff && second === 0xfe) return 'utf-16le';
-  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
-}
-
 function decode(bytes: Buffer): string {
-  return new TextDecoder(detectEncoding(bytes)).decode(bytes);
+  return new TextDecoder().decode(bytes).replaceAll(/\r\n?/gu, '\n');
 }
 
-/** Returns a 1-based line number, or 0 if all lines are valid. A NUL indicates UTF-32, or UTF-16 without a BOM. */
-function firstUnreadableLine(bytes: Buffer): number {
-  if (detectEncoding(bytes) !== 'utf-8') {
-    return (
-      decode(bytes)
-        .split('\n')
-        .findIndex((line) => line.includes('\0') || line.includes('\uFFFD')) + 1
-    );
-  }
-  const isText = (part: Buffer): boolean => isUtf8(part) && !part.includes(0);
-  if (isText(bytes)) return 0;
-  return (
-    bytes
-      .toString('latin1')
-      .split('\n')
-      .findIndex((line) => !isText(Buffer.from(line, 'latin1'))) + 1
-  );
+function encodingError(path: string, bytes: Buffer): Error {
+  const lines = decode(bytes).split('\n');
+  const line = lines.findIndex((text) => text.includes('\0') || text.includes('\uFFFD')) + 1;
+  return new Error(`${path}:${line}: the file is not in UTF-8: if it is in UTF-16 or Latin-1, save it as UTF-8`);
 }

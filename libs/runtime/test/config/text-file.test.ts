@@ -7,7 +7,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { parseConfig, secretKeys, SecretUrl, section } from '../../src/config/index.ts';
 import { readPemFile, readSecretFile, readTextFile } from '../../src/config/text-file.ts';
 
-const TEXT = 'a: 1\r\nteam: Müller\r\n';
+const TEXT = 'a: 1\nteam: Müller\n';
 const folder = mkdtempSync(join(tmpdir(), 'tandem-text-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -19,23 +19,28 @@ function saved(bytes: Buffer | string): string {
 test.each([
   ['UTF-8', Buffer.from(TEXT)],
   ['UTF-8 with a mark', Buffer.from(`\uFEFF${TEXT}`)],
-  ['UTF-16 LE', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
-  ['UTF-16 BE', Buffer.from(`\uFEFF${TEXT}`, 'utf16le').swap16()],
+  ['UTF-8 with CRLF', Buffer.from(TEXT.replaceAll('\n', '\r\n'))],
+  ['UTF-8 with carriage returns alone', Buffer.from(TEXT.replaceAll('\n', '\r'))],
 ])('a file in %s is read', (_name, bytes) => {
   expect(readTextFile(saved(bytes))).toBe(TEXT);
 });
 
 test.each([
   ['Latin-1', 2, Buffer.from(TEXT, 'latin1')],
-  ['UTF-16 without a mark', 1, Buffer.from(TEXT, 'utf16le')],
-  ['UTF-16 that is cut short', 2, Buffer.from(`\uFEFF${TEXT}`, 'utf16le').subarray(0, 21)],
+  ['UTF-16 LE', 1, Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
+  ['UTF-16 BE', 1, Buffer.from(`\uFEFF${TEXT}`, 'utf16le').swap16()],
+  ['UTF-16 without a mark', 1, Buffer.from('a: 1\n', 'utf16le')],
 ])('a file in %s is refused at line %i', (_name, line, bytes) => {
   const file = saved(bytes);
-  expect(() => readTextFile(file)).toThrow(`${file}:${line}: unknown encoding`);
+  expect(() => readTextFile(file)).toThrow(`${file}:${line}: the file is not in UTF-8`);
 });
 
-test('lines may end in a carriage return alone', () => {
-  expect(readTextFile(saved('# rules\rgroups: []\r'))).toBe('# rules\ngroups: []\n');
+test('a replacement character that is really in the file is read', () => {
+  expect(readTextFile(saved('# \uFFFD\n'))).toBe('# \uFFFD\n');
+});
+
+test('certificates in UTF-16 are refused for their encoding', () => {
+  expect(() => readPemFile(saved(Buffer.from('\uFEFF-----BEGIN', 'utf16le')))).toThrow(':1: the file is not in UTF-8');
 });
 
 test('a bundle of certificates may have comments in Latin-1', () => {

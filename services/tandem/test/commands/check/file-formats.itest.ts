@@ -6,11 +6,12 @@ import { runTandem, tempDir } from '@tandem/testing';
 
 const GROUPS = 'groups: [{ name: g, rules: [{ record: "x:sum", expr: sum(x) }] }]\n';
 const target = (tls: string): string =>
-  `forward: { targets: [{ name: t, url: "https://127.0.0.1/", tls: { ${tls} } }] }`;
+  `forward: { targets: [{ name: t, url: "https://127.0.0.1/", tls_config: { ${tls} } }] }`;
 
 const FILES = {
   'latin1.yml': Buffer.from('# team\nteam: Müller\n', 'latin1'),
   'utf16.yml': Buffer.from(`\uFEFF${GROUPS}`, 'utf16le'),
+  'marked.yml': `\uFEFF${GROUPS}`.replaceAll('\n', '\r\n'),
   'resource.yml': `apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\nmetadata: { name: a }\nspec:\n  ${GROUPS}---\n`,
   'two.yml': `${GROUPS}---\n${GROUPS}`,
   'twice.yml': 'global: { external_labels: { cluster: a } }\nglobal: {}\n',
@@ -33,11 +34,12 @@ beforeAll(() => {
 afterAll(() => folder.remove());
 
 test.each([
-  ['check alerts latin1.yml', 1, 'latin1.yml:2: unknown encoding'],
-  ['check rules latin1.yml', 1, 'latin1.yml:2: unknown encoding'],
-  ['check config latin1.yml', 2, 'latin1.yml:2: unknown encoding'],
-  ['check config --rollup.stream-aggregation-files=latin1.yml', 2, 'latin1.yml:2: unknown encoding'],
-  ['check rules utf16.yml resource.yml mount', 0, '3 rules on the stream'],
+  ['check alerts latin1.yml', 1, 'latin1.yml:2: the file is not in UTF-8'],
+  ['check rules latin1.yml', 1, 'latin1.yml:2: the file is not in UTF-8'],
+  ['check config latin1.yml', 2, 'latin1.yml:2: the file is not in UTF-8'],
+  ['check config --rollup.stream-aggregation-files=latin1.yml', 2, 'latin1.yml:2: the file is not in UTF-8'],
+  ['check rules utf16.yml', 1, 'utf16.yml:1: the file is not in UTF-8'],
+  ['check rules marked.yml resource.yml mount', 0, '3 rules on the stream'],
   ['check rules two.yml', 0, 'WARNING: two.yml:2:1: the file has multiple YAML documents'],
   ['check config --rollup.rule-files=mount/*,mount,resource.yml,two.yml', 0, 'two.yml:2:1: the file has multiple'],
   ['check config --rollup.rule-files=empty', 2, /rollup.rule_files: .*empty is a directory/u],
