@@ -1,14 +1,5 @@
 import { relabelConfigs } from '@tandem/remote-write/relabel-config';
-import {
-  type ConfigOf,
-  duration,
-  ignored,
-  quotesOptional,
-  section,
-  unlisted,
-  url,
-  verbatim,
-} from '@tandem/runtime/config';
+import { type ConfigOf, duration, ignored, quotesOptional, section, url, verbatim } from '@tandem/runtime/config';
 import { httpKeys, httpRules } from '@tandem/runtime/http-config';
 import { z } from 'zod';
 
@@ -44,7 +35,7 @@ const alertmanager = z
     alert_relabel_configs: relabelConfigs.describe('Relabeling rules for their alerts, after the common ones.'),
     scheme: z.enum(['http', 'https']).default('http').describe('Scheme of the requests.'),
     path_prefix: z.string().default('').describe('Path before /api/v2/alerts.'),
-    api_version: unlisted(z.enum(['v2']).default('v2').describe('Version of Alertmanager’s API.')),
+    api_version: z.enum(['v2']).default('v2').describe('Version of Alertmanager’s API.'),
     timeout: duration({ min: '100ms', max: '1h' }).default(10_000).describe('Timeout for each request.'),
     tenant_header: z
       .string()

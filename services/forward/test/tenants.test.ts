@@ -86,7 +86,6 @@ describe('the results of the tenants t (the default one), shop and bank', () => 
 
   it.each<[object, string[]]>([
     [{}, ['shop', 'bank']],
-    [{ merge_tenants: true }, ['shop', 'bank']],
     [{ headers: { 'X-Scope-OrgID': 'all' } }, ['shop', 'bank']],
     [{ tenants: ['shop', 'bank'] }, ['shop', 'bank']],
     [{ ...header, tenant_from: { label: 'namespace', default: 'rest' } }, ['shop', 'bank']],

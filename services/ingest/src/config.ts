@@ -1,6 +1,6 @@
 import { tenantKeys } from '@tandem/access/config';
 import { relabelConfigs, relabelingOf } from '@tandem/remote-write/relabel-config';
-import { type ConfigOf, derived, duration, section, size, unlisted } from '@tandem/runtime/config';
+import { type ConfigOf, derived, duration, section, size } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import type { LimitSettings, TenantLimits } from './limits.ts';
@@ -81,14 +81,6 @@ export const ingestSection = section({
     .describe(
       'Maximum total size of in-flight requests. One tenant gets three quarters of what the others leave. Further requests get 503 with Retry-After.',
     ),
-  retry_after: unlisted(
-    z
-      .int()
-      .min(1)
-      .max(3600)
-      .default(5)
-      .describe('Value of Retry-After, in seconds, when the log cannot accept a request.'),
-  ),
   max_future: duration({ min: '1s' })
     .optional()
     .describe(

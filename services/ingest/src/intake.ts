@@ -78,6 +78,8 @@ export interface Decoded {
   readonly partial?: PartialRefusal | undefined;
 }
 
+/** The value of `Retry-After` when the log cannot accept a request. */
+const RETRY_AFTER_SECONDS = 5;
 /** Senders retry within this time after an outage. Prometheus waits 5 s at most. */
 const RESUMING_MS = 15_000;
 const NOWHERE: Destinations = { log: '', stores: new Map() };
@@ -120,7 +122,7 @@ export class Intake {
     this.#counters = new KnownCounters(options.metrics);
     this.#others = new OtherWriters(options.destinations ?? (() => NOWHERE), options.now());
     this.#queue = new FairQueue(options.clock, options.settings.maxInflightBytes);
-    this.#turns = new ReplicaTurns(this.#steadyNow, Math.max(RESUMING_MS, 2000 * options.settings.retryAfterSeconds));
+    this.#turns = new ReplicaTurns(this.#steadyNow, RESUMING_MS);
     this.#settings = options.settings;
   }
 
@@ -245,7 +247,7 @@ export class Intake {
 
   /** Counts a refusal, and returns the headers that its response has in every protocol. */
   refusalHeaders(refusal: Refusal): Readonly<Record<string, string>> {
-    const { retryAfterSeconds = refusal.status === 503 ? this.#settings.retryAfterSeconds : undefined } = refusal;
+    const { retryAfterSeconds = refusal.status === 503 ? RETRY_AFTER_SECONDS : undefined } = refusal;
     this.#options.metrics.refused.inc({ reason: refusal.reason });
     return retryAfterSeconds === undefined ? {} : { 'retry-after': String(retryAfterSeconds) };
   }

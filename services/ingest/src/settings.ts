@@ -34,8 +34,6 @@ export interface IngestSettings {
   readonly maxFutureMs: number | undefined;
   readonly limits: LimitSettings;
   readonly otlp: OtlpConfig;
-  /** Value of `Retry-After` when the log cannot accept a request. */
-  readonly retryAfterSeconds: number;
 }
 
 /** The reloadable settings. */

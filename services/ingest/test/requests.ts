@@ -24,7 +24,6 @@ export const SETTINGS: PlanSettings = {
   maxDecodedBytes: 1 << 22,
   maxRecordBytes: 1 << 16,
   maxFutureMs: 600_000,
-  retryAfterSeconds: 5,
   otlp: ingestSection.parse({}).otlp,
   limits: {
     general: { maxSamples: 100_000, maxLabels: 128, maxNameBytes: 1024, maxValueBytes: 4096, samplesPerSecond: 0 },

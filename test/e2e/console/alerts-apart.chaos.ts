@@ -101,7 +101,7 @@ describeWithBrowser('the alerts pages of tandem console', () => {
     expect(await (await fetch(`${base}/api/v2/silences`)).text()).toContain('Made here');
     await page.goto(`${base}/#/notifications?filter=alertname%3DDown`);
     await see('ops/webhook/0 was notified');
-    await page.goto(`${base}/pages/status`);
+    await page.goto(`${base}/#/status`);
     await see('url: <secret>');
     await page.getByRole('table', { name: 'Peers' }).waitFor();
     expect(await browser.flaws()).toEqual([]);

@@ -13,11 +13,16 @@ const BLOCKS = [
   { title: 'TLS of an HTTP client', model: 'forward.targets[]', names: /^tls_config\./u },
   { title: 'Proxies', model: 'forward.targets[]', names: /^(?:no_)?proxy/u },
   { title: 'Passwords and tokens', model: 'forward.targets[]', names: /^(?:basic_auth|authorization)\./u },
-  { title: 'OAuth 2, AWS and Azure', model: 'forward.targets[]', names: /^(?:oauth2|sigv4|azuread)\./u },
+  {
+    title: 'OAuth 2, AWS and Azure',
+    model: 'forward.targets[]',
+    names: /^(?:google_iam|(?:oauth2|sigv4|azuread)\.)/u,
+  },
+  { title: 'Short forms for a token', model: 'forward.targets[]', names: /^bearer_token/u },
   {
     title: 'Headers, redirects and HTTP/2',
     model: 'forward.targets[]',
-    names: /^(?:headers|http_headers|follow_redirects|enable_http2)/u,
+    names: /^(?:headers|http_headers|follow_redirects|enable_http2|round_robin_dns)/u,
   },
   { title: 'TLS of Kafka and Redis', model: 'stream.kafka.tls', names: /^(?!enabled)/u },
 ];

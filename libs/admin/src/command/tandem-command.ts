@@ -56,7 +56,7 @@ export class TandemCommand extends Command {
       formatExamples(this.#shownExamples()),
       help.boxWrap(`Usage: ${help.commandUsage(this)}\n${description}.`, width),
       ...this.#commandGroups(help),
-      formatRows(help, [...this.registeredArguments.map(operandRow), ...this.options.flatMap(optionRows)]),
+      formatRows(help, [...this.registeredArguments.map(operandRow), ...this.options.map(optionRow)]),
       help.boxWrap([this.#note, footer].join('\n').trim(), width),
     ];
     return `${paragraphs.filter((paragraph) => paragraph !== '').join('\n\n')}\n`;
@@ -98,9 +98,8 @@ function operandRow(operand: Argument): Row {
   return [operand.required ? `<${name}>` : `[${name}]`, operand.description];
 }
 
-function optionRows({ flags, description, argChoices, defaultValue, mandatory, hidden }: Option): readonly Row[] {
-  if (hidden) return [];
+function optionRow({ flags, description, argChoices, defaultValue, mandatory }: Option): Row {
   const choices = argChoices === undefined ? '' : `: ${argChoices.join(', ')}`;
   const fallback = typeof defaultValue === 'string' ? ` (default: ${defaultValue})` : '';
-  return [[flags, `${description}${choices}${fallback}${mandatory ? ' (required)' : ''}`]];
+  return [flags, `${description}${choices}${fallback}${mandatory ? ' (required)' : ''}`];
 }

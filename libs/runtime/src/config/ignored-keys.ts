@@ -1,6 +1,5 @@
 import { z } from 'zod';
 
-import { unlisted } from './schema.ts';
 import { nodeOf } from './schema-tree.ts';
 
 const REASONS = new WeakMap<z.core.$ZodType, string>();
@@ -9,7 +8,7 @@ const REASONS = new WeakMap<z.core.$ZodType, string>();
 export function ignored(reason: string): z.ZodOptional<z.ZodAny> {
   const key = z.any().optional().describe(`Ignored: ${reason}.`);
   REASONS.set(key, reason);
-  return unlisted(key);
+  return key;
 }
 
 /** Returns one sentence about all ignored keys that are set to something other than `false`, if there are any. */

@@ -1,7 +1,5 @@
 import { z } from 'zod';
 
-import { unlisted } from './schema.ts';
-
 type Keys = Readonly<Record<string, unknown>>;
 type Rule = z.core.$ZodCheck<Keys>;
 
@@ -33,11 +31,9 @@ export function anyOf(...keys: readonly string[]): Rule {
 
 /** A key of Prometheus that is refused with a reason, unless it is `false`. */
 export function unsupported(reason: string): z.ZodOptional<z.ZodType<boolean>> {
-  return unlisted(
-    z
-      .any()
-      .refine((value) => !isSet(value), `not supported: ${reason}`)
-      .optional()
-      .describe(`Not supported: ${reason}.`),
-  );
+  return z
+    .any()
+    .refine((value) => !isSet(value), `not supported: ${reason}`)
+    .optional()
+    .describe(`Not supported: ${reason}.`);
 }

@@ -27,6 +27,7 @@ export function adviceOn(key: string, siblings: readonly string[], schema: z.cor
   const foreign = FOREIGN_KEYS.get(schema)?.get(key);
   if (foreign !== undefined) return `: ${foreign}`;
   if (/^\w+:\S/u.test(key)) return ': put a space after the colon';
+  if (siblings.includes(`${key}_config`)) return `: did you mean "${key}_config"?`;
   const all = configKeys(schema)
     .map(({ path }) => path)
     .filter((path) => path === key || path.endsWith(`.${key}`));

@@ -18,7 +18,7 @@ export function httpConfigOf(target: HttpKeys): HttpConfig {
     sigv4,
     azuread,
     http_headers: allHeaders(target),
-    tls_config: target.tls_config ?? target.tls ?? {},
+    tls_config: target.tls_config ?? {},
     ...proxyConfig(target),
     follow_redirects,
     enable_http2,

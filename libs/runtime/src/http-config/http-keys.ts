@@ -7,7 +7,6 @@ import {
   quotesOptional,
   secret,
   secretKeys,
-  unlisted,
   url,
   anyOf,
   exclusive,
@@ -73,8 +72,8 @@ const oauth2 = z.lazy(() =>
 const authenticationKeys = {
   basic_auth: basicAuth.optional(),
   authorization: authorization.optional(),
-  bearer_token: unlisted(secret().optional().describe('Short for authorization.credentials.')),
-  bearer_token_file: unlisted(filePath().optional().describe('Short for authorization.credentials_file.')),
+  bearer_token: secret().optional().describe('Short for authorization.credentials.'),
+  bearer_token_file: filePath().optional().describe('Short for authorization.credentials_file.'),
   oauth2: oauth2.optional(),
   sigv4: sigv4Section.optional(),
   azuread: azureadSection.optional(),
@@ -89,7 +88,6 @@ export const httpKeys = {
   ...headerKeys,
   ...authenticationKeys,
   tls_config: tlsSection,
-  tls: unlisted(tlsSection.describe('The older name of tls_config.')),
   ...proxyKeys,
   follow_redirects: z.boolean().default(true).describe('Sends the request again after a 301, 307 or 308.'),
   enable_http2: z.boolean().default(false).describe('Offers HTTP/2 to an https server.'),
@@ -97,4 +95,4 @@ export const httpKeys = {
   round_robin_dns: ignored('connections use the first address that answers, so put a load balancer in front'),
 };
 
-export const httpRules = [exclusive(...Object.keys(authenticationKeys)), exclusive('tls_config', 'tls'), ...proxyRules];
+export const httpRules = [exclusive(...Object.keys(authenticationKeys)), ...proxyRules];

@@ -40,7 +40,6 @@ export function apiRoutes(options: ApiOptions): readonly Route[] {
     { method: '*', path: `${prefix}${API_PATH}/*`, handler: limiter.wrap(api.handlerLabel, withCleanPath(api.handle)) },
     at(API_PATH, API_PATH, addSlash),
     ...Object.entries(V1_PATHS).map(([path, methods]) => at(path, path, onlyMethods(methods, gone))),
-    ...PAGE_PATHS.map((path) => at(path, path, onlyMethods(['GET', 'HEAD'], toConsole(prefix)))),
     ...(options.isShared === true ? [] : standaloneRoutes(options, at)),
   ];
 }
@@ -65,18 +64,6 @@ function standaloneRoutes(
 
 function addSlash(request: HttpRequest): HttpResponse {
   return redirect(307, `${request.path}/${formatQuery(request)}`, request.method);
-}
-
-/** Addresses that lead to the console's page of the same name. */
-const PAGE_PATHS = ['/pages/alerts', '/pages/silences', '/pages/silences/:id', '/pages/status'];
-
-/** The location is relative, because a proxy may serve this under another path. */
-function toConsole(prefix: string): Handler {
-  return (request) => {
-    const page = request.path.slice(`${prefix}/pages`.length);
-    const root = '../'.repeat(page.split('/').length - 1);
-    return redirect(302, `${root}#${page}${formatQuery(request)}`, request.method);
-  };
 }
 
 /** Redirects to the console. */

@@ -283,17 +283,6 @@ describe('with a route prefix', () => {
     expect(body).toBe('{"code":404,"message":"path /api/v2/nope was not found"}');
   });
 
-  test.each([
-    ['/pages/alerts', '/pages/alerts?receiver=ops', '/#/alerts?receiver=ops'],
-    ['/pages/silences', '/pages/silences', '/#/silences'],
-    ['/pages/silences/:id', '/pages/silences/new?filter=a%3Db', '/#/silences/new?filter=a%3Db'],
-    ['/pages/status', '/pages/status', '/#/status'],
-  ])('%s leads to the console, under whatever path a proxy serves it', async (template, target, page) => {
-    const { status, headers } = await callRoute(api.routes(), `/am/x${template}`, requestOf('GET', `/am/x${target}`));
-    const location = new URL(String(headers?.['location']), `https://proxy/outer${target}`);
-    expect([status, location.href]).toEqual([302, `https://proxy/outer${page}`]);
-  });
-
   test('other paths redirect to it', async () => {
     const location = async (path: string): Promise<unknown> => {
       const { status, headers } = await callRoute(api.routes(), path, requestOf('GET', path));

@@ -36,7 +36,7 @@ function placeOfUrl(target: TargetConfig): Omit<Destination, 'selection'> {
   const url = new URL(target.url?.reveal() ?? '');
   url.password = '';
   const basic = target.basic_auth;
-  const tls = target.tls_config ?? target.tls;
+  const tls = target.tls_config;
   return {
     address: url.href,
     place: revealed([

@@ -1,4 +1,4 @@
-import { type ConfigOf, duration, ignored, secretUrl, section, unlisted } from '@tandem/runtime/config';
+import { type ConfigOf, duration, ignored, secretUrl, section } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { httpKeys, httpRules } from '@tandem/runtime/http-config';
@@ -70,11 +70,9 @@ export const forwardSection = section({
     .refine((targets) => new Set(targets.map(({ name }) => name)).size === targets.length, {
       error: 'expected a different name for each store',
     }),
-  commit_interval: unlisted(
-    duration({ min: '50ms', max: '1m' })
-      .default(1000)
-      .describe('Interval between offset commits while there is nothing to send. Deliveries are committed at once.'),
-  ),
+  commit_interval: duration({ min: '50ms', max: '1m' })
+    .default(1000)
+    .describe('Interval between offset commits while there is nothing to send. Deliveries are committed at once.'),
 });
 
 export type ForwardConfig = ConfigOf<typeof forwardSection>;

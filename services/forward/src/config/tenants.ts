@@ -1,6 +1,6 @@
 import type { Relabeling } from '@tandem/prometheus/relabel';
 import { TENANT_PLACEHOLDER } from '@tandem/remote-write/client';
-import { type ConfigOf, quotesOptional, unlisted } from '@tandem/runtime/config';
+import { type ConfigOf, quotesOptional } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { relabelConfigs, relabelingOf } from '@tandem/remote-write/relabel-config';
@@ -28,7 +28,6 @@ export const tenantKeys = {
     .optional()
     .describe('The ID that the store knows a tenant by. Other tenants keep their names.'),
   tenants: z.array(quotesOptional(tenantName)).min(1).optional().describe('The only tenants to send. By default, all.'),
-  merge_tenants: unlisted(z.boolean().default(false).describe('Has no effect.')),
 };
 
 type TenantConfig = ConfigOf<z.ZodObject<typeof tenantKeys>> & {

@@ -48,7 +48,6 @@ describe('tandem up with an alertmanager.yml', () => {
     ['GET', '/api/v2/tandem/notifications', 200],
     ['GET', '/api/v1/alerts', 410],
     ['GET', '/', 200],
-    ['GET', '/pages/alerts', 200],
     ['GET', '/-/healthy', 200],
     ['GET', '/-/ready', 200],
     ['GET', '/federate', 404],

@@ -26,7 +26,6 @@ export function ingestSettings(config: TandemConfig): IngestSettings {
     maxDecodedBytes: ingest.max_decoded_size,
     maxRecordBytes: MAX_BODY_BYTES,
     maxFutureMs: ingest.max_future,
-    retryAfterSeconds: ingest.retry_after,
   };
 }
 

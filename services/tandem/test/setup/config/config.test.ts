@@ -158,8 +158,8 @@ describe('the configuration', () => {
   });
 
   it('names files that cannot be read, before anything is started', () => {
-    const text = 'forward: { targets: [{ name: a, url: "http://h", tls: { ca_file: /nope/ca.pem } }] }';
-    expect(() => configFromText(text)).toThrow('forward.targets[0].tls.ca_file: cannot read the file: ENOENT');
+    const text = 'forward: { targets: [{ name: a, url: "http://h", tls_config: { ca_file: /nope/ca.pem } }] }';
+    expect(() => configFromText(text)).toThrow('forward.targets[0].tls_config.ca_file: cannot read the file: ENOENT');
   });
 
   it.each([
@@ -201,7 +201,7 @@ forward:
       url: http://h:1/w
       timeout: 5s
       basic_auth: { username: u, password_file: ${JSON.stringify(SECRET_FILE)} }
-      tls: { ca_file: ${JSON.stringify(SECRET_FILE)} }
+      tls_config: { ca_file: ${JSON.stringify(SECRET_FILE)} }
 `);
 
   it('give ingest dedup’s labels and a lower-case tenant header', () => {

@@ -185,12 +185,12 @@ describe('TLS', () => {
   const { ca, caFile, client } = certificates;
 
   it.each([
-    ['tls', { ca_file: caFile, cert_file: client.certFile, key_file: client.keyFile }],
-    ['tls_config', { ca, cert: client.cert, key: client.key }],
-  ])('presents the client certificate of %s', async (key, tls) => {
+    ['files', { ca_file: caFile, cert_file: client.certFile, key_file: client.keyFile }],
+    ['texts', { ca, cert: client.cert, key: client.key }],
+  ])('presents the client certificate from %s', async (_form, tls) => {
     const { url } = await serve({ ca, requestCert: true });
     expect(await target(TRUST, url)()).toMatchObject({ reason: 'network' });
-    expect(await target(`${key}: ${JSON.stringify(tls)}`, url)()).toEqual(DELIVERED);
+    expect(await target(`tls_config: ${JSON.stringify(tls)}`, url)()).toEqual(DELIVERED);
   });
 
   it.each([

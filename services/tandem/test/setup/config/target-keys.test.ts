@@ -12,7 +12,6 @@ const parse = (keys: string) => configFromText(`forward: { targets: [{ url: "htt
 
 describe('the HTTP keys of a target', () => {
   it.each([
-    ['tls: {}, tls_config: {}', 'tls: expected only one of'],
     ['bearer_token: t, sigv4: {}', 'sigv4: expected only one of bearer_token and sigv4'],
     ['basic_auth: { username: u, username_file: f }', 'basic_auth.username_file: expected only one of'],
     ['authorization: { type: basic, credentials: c }', 'authorization.type: expected one word other than Basic'],
@@ -48,6 +47,10 @@ describe('the HTTP keys of a target', () => {
     ['queue_config: { sample_age_limit: soon }', 'queue_config.sample_age_limit: expected a duration'],
   ])('reject %s', (keys, message) => {
     expect(() => parse(keys)).toThrow(`forward.targets[0].${message}`);
+  });
+
+  it('name tls_config to whoever writes tls, as for Kafka', () => {
+    expect(() => parse('tls: {}')).toThrow('unknown key "tls" in forward.targets[0]: did you mean "tls_config"?');
   });
 
   it('accept an entry without a name, and unsupported features that are off', () => {
