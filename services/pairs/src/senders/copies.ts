@@ -8,7 +8,9 @@ export interface Copy extends SampledSeries {
   readonly sender: Omit<SampledSender, 'series'>;
   /** The labels that may be external labels of its sender. */
   readonly senderLabels: ReadonlySet<string>;
-  /** The hashes of the sample from its address, if that has several targets and no other sample with it differs. */
+  /** The labels with one value in the whole sample from its address, other than the replica's. */
+  readonly commonLabels: Readonly<Record<string, string>>;
+  /** Those labels and the hashes of that sample, if it has several targets and no other sample with it differs. */
   readonly sampledWith: string | undefined;
 }
 
@@ -65,10 +67,15 @@ function parseCopies(json: string): readonly Copy[] {
     (!NEVER_EXTERNAL.includes(name) &&
       !sender.ordinaryLabels.includes(name) &&
       series.every(({ labels }) => name in labels));
-  const sampledWith = series.length >= ENOUGH_TARGETS ? series.map(({ hash }) => hash).join() : undefined;
+  const isCommon = ([name, value]: readonly [string, string]): boolean =>
+    name !== sender.replicaLabel && isExternal(name) && series.every(({ labels }) => labels[name] === value);
+  const commonLabels = Object.fromEntries(Object.entries(series[0]?.labels ?? {}).filter(isCommon));
+  const hashes = series.map(({ hash }) => hash);
+  const sampledWith = series.length >= ENOUGH_TARGETS ? JSON.stringify([commonLabels, hashes]) : undefined;
   return series.map((one) => ({
     ...one,
     sender,
+    commonLabels,
     sampledWith,
     senderLabels: new Set(Object.keys(one.labels).filter(isExternal)),
   }));

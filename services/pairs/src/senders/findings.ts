@@ -28,13 +28,21 @@ export function identicalFinding(copy: Copy): Finding {
   return failing(problem, { remedy, paste: externalLabels(copy, cluster) });
 }
 
-export function namesakesFinding(copies: readonly [Copy, Copy]): Finding {
-  const name = shorten(copies[0].sender.cluster ?? '');
+export function namesakesFinding([one, other]: readonly [Copy, Copy]): Finding {
+  const label = Object.keys(one.commonLabels).find(
+    (name) => (other.commonLabels[name] ?? one.commonLabels[name]) !== one.commonLabels[name],
+  );
+  const [ofOne = 'prod-eu', ofOther = 'prod-us'] =
+    label === undefined ? [] : [one, other].map(({ labels }) => labels[label]);
+  const difference =
+    label === undefined
+      ? 'scrape different targets'
+      : `differ in the label ${shorten(label)} (${shorten(ofOne)}, ${shorten(ofOther)})`;
   return failing(
-    `Two pairs have the name ${name}, and scrape different targets. They share one election, and nobody is paged if one of them goes silent.`,
+    `Two pairs have the name ${shorten(one.sender.cluster ?? '')}, and ${difference}. They share one election, so the samples of one stop if its replica of the elected name does.`,
     {
       remedy: 'Give each Kubernetes cluster a name of its own. Put this into the spec of each Prometheus resource:',
-      paste: ['externalLabels:', '  cluster: prod-eu'].join('\n'),
+      paste: ['externalLabels:', `  cluster: ${scalar(ofOne)} # ${scalar(ofOther)} in the other one`].join('\n'),
     },
   );
 }

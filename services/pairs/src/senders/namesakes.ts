@@ -3,8 +3,8 @@
 import { areConcurrent, type Copy, isPaired } from './copies.ts';
 
 /**
- * Finds senders that have one cluster and replica name, but each its own address and its own targets. Behind a
- * proxy that hides their addresses, they look like a single sender. It returns a series of each of two.
+ * Finds senders that have one cluster and replica name, but each its own address, and its own targets or labels.
+ * Behind a proxy that hides their addresses, they look like a single sender. It returns a series of each of two.
  *
  * @param copies those of one tenant
  */

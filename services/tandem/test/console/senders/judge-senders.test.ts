@@ -126,6 +126,22 @@ describe.each(['dedup: {}', 'dedup: { labels: prometheus-operator }'])('the Oper
   });
 
   test.each([
+    ['other names', (region: string) => region],
+    ['the same names', () => 'node'],
+  ])('two pairs that differ only in a region are found if their targets have %s', async (_name, prefixOf) => {
+    const servers = ['eu', 'us'].flatMap((region, at) =>
+      unlabelled(region).map((one) => ({
+        ...one,
+        labels: { ...one.labels, region },
+        targets: nodes(prefixOf(region), 20),
+        metrics: started(at),
+      })),
+    );
+    const said = await firstSaid(new Site(servers, undefined, config), 57);
+    expect(said).toMatch(/^failing: .*differ in the label region \(eu, us\).*externalLabels:\n {2}cluster: eu # us /su);
+  });
+
+  test.each([
     ['an ingress', (net: number) => `198.51.100.${net}`],
     ['two proxies', (net: number) => `198.51.100.${net}, 10.0.0.9`],
     ['a gateway that adds the port', (net: number) => `198.51.100.${net}:40123`],
