@@ -64,7 +64,7 @@ export interface RunOptions {
   readonly report?: (message: string) => void;
 }
 
-/** Results may wait for the two minutes of `dedup.seam_window`. */
+/** Results may wait for two minutes for a sender that is silent or catches up. */
 const RULED_TIMEOUT_MS = 180_000;
 
 /** Takes the installation through a healthy phase and all events, and collects the answers of both stores. */
@@ -200,7 +200,7 @@ async function untilStored({ stored, world }: Stage, atMs: number): Promise<void
     return continued.some((key) => newestMs('plain', key) > atMs + 2 * intervalMs) && !continued.some(isLate);
   };
   await until(isStored, { what: 'the last scrapes in both stores', intervalMs: 500 });
-  // If a pod goes while the elected replica restarts, its target can wait for `dedup.seam_window`.
+  // If a pod goes while the elected replica restarts, its series end only at a standby's marker, or as orphans.
   const hasEnded = (way: keyof typeof stored, key: string): boolean | undefined =>
     stored[way].get(key)?.samples.at(-1)?.stale;
   const gone = [...stored.plain.keys()].filter((key) => key.startsWith('kube_pod_info') && hasEnded('plain', key));

@@ -3,8 +3,6 @@ import type { Findings } from './findings.ts';
 
 /** The share by which scrapes may be early or late. */
 const JITTER = 0.05;
-/** How long after the end of a gap a sample is still in time, depending on whether its replica was sending. */
-const IN_TIME_MS = { sending: 120_000, silent: 10_000 };
 /** The first minutes of a series may be missing unless all replicas have it. */
 const DISCOVERY_MS = 300_000;
 
@@ -33,6 +31,8 @@ export interface SeriesCase {
   readonly dueAtMs?: number;
   /** Whether a replica's sample is not promised for a hole, because it is a standby's and two faults coincide there. */
   readonly isUnpromised?: (sample: Delivered, replica: number, hole: Hole) => boolean;
+  /** Whether a replica went on sending between two arrivals, and had no failed scrape of the series' target. */
+  readonly wasLive?: (replica: number, fromMs: number, toMs: number) => boolean;
   /** Compares an output value with a sent one, for stores that round. */
   readonly isSameValue?: (output: number, sent: number) => boolean;
 }
@@ -136,7 +136,10 @@ class SeriesJudge {
       return;
     }
     const untilMs = last.timestampMs + 1.5 * this.#intervalMs;
-    const next = this.#firstPromised(this.#unusedAfter(last, marker, untilMs), 'an end whose next sample');
+    // The marker of a failed scrape passes on arrival, and stands until the standby's next scrape.
+    const isOfSource = marker.sources.some((replica) => last.sources.includes(replica));
+    const unused = isOfSource ? [] : this.#unusedAfter(last, marker, untilMs);
+    const next = this.#firstPromised(unused, 'an end whose next sample');
     if (next !== undefined) this.#add('a series ends while a replica has it', last, marker, next);
     const isNear = ({ timestampMs }: Sample): boolean => Math.abs(timestampMs - last.timestampMs) < this.#intervalMs;
     const holders = this.#real.filter((own) => own.some(isNear));
@@ -162,7 +165,7 @@ class SeriesJudge {
       .filter(({ timestampMs }) => timestampMs < untilMs)
       .map((sample): Unused => {
         if (sample.timestampMs < fromMs) return { ...sample, excuse: 'came before all replicas had the series' };
-        return { ...sample, excuse: this.#isOwed(sample) ? undefined : LACKED_BY_SCRAPE };
+        return { ...sample, excuse: this.#isInScrapes(sample) ? undefined : LACKED_BY_SCRAPE };
       });
     const missed = this.#firstPromised(earlier, 'a late beginning whose first sample');
     if (missed !== undefined) this.#add(first === undefined ? 'a series is missing' : 'a series begins late', missed);
@@ -193,16 +196,14 @@ class SeriesJudge {
     const fromMs = last.timestampMs + this.#intervalMs / 2;
     const hole = { fromMs: last.timestampMs - this.#intervalMs, toMs: next.timestampMs + this.#intervalMs };
     return this.#given.replicas.flatMap((sent, replica) => {
-      const wasSending = sent.some(({ arrivedAtMs }) => Math.abs(arrivedAtMs - last.arrivedAtMs) <= this.#widestMs);
-      const deadlineMs = next.arrivedAtMs + IN_TIME_MS[wasSending ? 'sending' : 'silent'];
       const excuseOf = (sample: Delivered, position: number): string | undefined => {
         if (position < 2) return "is one of a replica's first two";
-        if (this.#looksRemovedAfter(last)) return 'is of a target that looks removed';
+        const accepted = last.sources.includes(replica) ? undefined : this.#acceptedLoss(sample, last, next);
+        if (accepted !== undefined) return accepted;
         if (this.#followsCommonFailure(sample, sent, last)) return 'follows a failure of both replicas';
-        if (sample.arrivedAtMs > deadlineMs) return 'came too late';
-        // Dedup emits a dead replica's stale marker at the election, so the judge asks who was standby when that marker came.
-        const arrivedAtMs = isMarker(next) ? Math.min(sample.arrivedAtMs, next.arrivedAtMs) : sample.arrivedAtMs;
-        const isUnpromised = this.#given.isUnpromised?.({ ...sample, arrivedAtMs }, replica, hole) === true;
+        const isContinued = isMarker(next) && last.sources.includes(replica);
+        if (sample.arrivedAtMs > next.arrivedAtMs && !isContinued) return 'came too late';
+        const isUnpromised = this.#given.isUnpromised?.(sample, replica, hole) === true;
         return this.#misfitOf(last, sample) ?? (isUnpromised ? "is a standby's while two faults coincide" : undefined);
       };
       return (this.#real[replica] ?? []).flatMap((sample, position) =>
@@ -215,15 +216,20 @@ class SeriesJudge {
 
   #misfitOf(last: Sample, sample: Sample): string | undefined {
     if (!this.#fits(last, sample)) return WOULD_FALL;
-    return this.#isOwed(sample) ? undefined : LACKED_BY_SCRAPE;
+    return this.#isInScrapes(sample) ? undefined : LACKED_BY_SCRAPE;
   }
 
-  /** Without an `up`, a marker that is over an interval late cannot be told from that of a removed target. */
-  #looksRemovedAfter(last: Sample): boolean {
-    if (this.#given.lacksUp !== true) return false;
-    const next = this.#output.find(({ timestampMs }) => timestampMs > last.timestampMs);
-    if (next === undefined || !isMarker(next) || next.sources.length === 0) return false;
-    return next.arrivedAtMs - next.timestampMs > this.#intervalMs;
+  /** Names the hole after `last` if a standby's sample does not fill it, just as behind a plain tracker. */
+  #acceptedLoss(sample: Sample, last: Traced, next: Traced): string | undefined {
+    const { lacksUp, wasLive } = this.#given;
+    const marker = this.#output.find(({ timestampMs }) => timestampMs > last.timestampMs);
+    if (marker !== undefined && isMarker(marker) && marker.sources.length > 0) {
+      if (lacksUp === true) return 'follows a failed scrape without an up';
+      return sample.timestampMs <= marker.timestampMs ? 'is older than the failed scrape' : undefined;
+    }
+    const hasSkipped = (replica: number): boolean =>
+      next.sources.includes(replica) && wasLive?.(replica, last.arrivedAtMs, next.arrivedAtMs) === true;
+    return last.sources.some(hasSkipped) ? 'is of a scrape that a live replica has skipped' : undefined;
   }
 
   /**
@@ -238,7 +244,7 @@ class SeriesJudge {
   }
 
   /** Dedup need not emit a sample if it emitted a scrape of that target nearby which lacks the series. */
-  #isOwed(sample: Sample): boolean {
+  #isInScrapes(sample: Sample): boolean {
     const { scrapesMs = [], output } = this.#given;
     const has = (atMs: number): boolean => output.some((own) => own.timestampMs === atMs && !isMarker(own));
     return !scrapesMs.some((atMs) => Math.abs(atMs - sample.timestampMs) < this.#intervalMs && !has(atMs));

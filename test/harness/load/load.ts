@@ -21,7 +21,7 @@ interface LoadOptions {
   readonly intervalMs: number;
   /** Ports of the ingest processes. */
   readonly ports: readonly number[];
-  /** Otherwise a replica's senders share their targets but not their times, so dedup often waits after a failover. */
+  /** Otherwise a replica's senders share their targets but not their times. */
   readonly hasJobPerSender?: boolean;
 }
 

@@ -43,7 +43,7 @@ export function auditDeduped(contents: LogContents, failoverTimeoutMs: number, f
 
 /**
  * Waits until the log passes the audit, or for a timeout so that the caller can report the findings. Dedup's offset
- * reaches the end earlier, because samples may wait for another replica and Kafka makes a transaction visible
+ * reaches the end earlier, because samples may wait for older ones, a fill may follow, and Kafka makes a transaction visible
  * partition by partition.
  */
 export async function untilAudited(log: Log, prefix: string, failoverTimeoutMs: number): Promise<void> {
@@ -97,7 +97,7 @@ function auditHealthy(name: string, { sent, output }: Flow, elected: string, fin
   }
   const isLate = own.some(({ timestampMs, arrivedAtMs }) => arrivedAtMs - timestampMs > PUNCTUAL_MS);
   const ownTexts = new Set(own.map(textOf));
-  // Lateness lets a standby stand in. Where none has, every sample is still owed.
+  // Lateness lets a standby stand in. Where none has, every sample must still be there.
   if (isLate && output.some((sample) => !ownTexts.has(textOf(sample)))) {
     findings.excuses.add('a series that is held only to the promise, because a standby stood in for a late replica');
     return;

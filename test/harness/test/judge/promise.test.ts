@@ -73,7 +73,7 @@ describe('the judge of the promise', () => {
   test('measures a series that comes and goes by its scrapes, not by its absences', () => {
     const rare = scrapes(0, 200, { every: 40 }).flatMap((sample) => [sample, marker(sample.timestampMs / 1000 + 10)]);
     expect(kindsOf([rare, []], rare)).toEqual([]);
-    expect(kindsOf([rare, scrapes(33, 53)], rare)).toContain('a series ends while a replica has it');
+    expect(kindsOf([rare, scrapes(33, 63)], rare)).toContain(GAP);
   });
 
   test('does not miss samples that are not yet due', () => {
@@ -90,13 +90,16 @@ describe('the judge of the promise', () => {
     expect(kindsOf([A, [...scrapes(3, 43), ...scrapes(83, 123)]], A)).toEqual([]);
   });
 
-  test('waits two minutes for a replica that was sending, and ten seconds for a silent one', () => {
-    const sending = (delay: number) => [...scrapes(3, 43), ...scrapes(53, 123, { delay })];
-    expect(kindsOf([A, sending(140)], A)).toEqual([GAP]);
-    expect(kindsOf([A, sending(150)], A)).toEqual([]);
-    const silent = (second: number) => B.map((sample) => ({ ...sample, arrivedAtMs: second * 1000 }));
-    expect(kindsOf([A, silent(89)], A)).toEqual([GAP]);
-    expect(kindsOf([A, silent(91)], A)).toEqual([]);
+  test('expects a filler only if it arrived before the sample that ends the gap', () => {
+    const arriving = (second: number) => B.map((sample) => ({ ...sample, arrivedAtMs: second * 1000 }));
+    expect(kindsOf([A, arriving(79)], A)).toEqual([GAP]);
+    expect(kindsOf([A, arriving(81)], A)).toEqual([]);
+  });
+
+  test('accepts a gap of a replica that was live, unless that replica had the scrape itself', () => {
+    expect(kindsOf([A, B], A, { wasLive: () => true })).toEqual([]);
+    expect(kindsOf([A, B], A, { wasLive: () => false })).toEqual([GAP]);
+    expect(kindsOf([scrapes(0, 120), B], A, { wasLive: () => true })).toEqual([GAP]);
   });
 
   test('allows the first minutes to be missing only of a series that some replica lacks', () => {
@@ -104,11 +107,18 @@ describe('the judge of the promise', () => {
     expect(kindsOf([[], scrapes(0, 600)], scrapes(330, 600))).toEqual(['a series begins late']);
   });
 
-  test('finds a stale marker where another replica continues the series', () => {
+  test('lets the marker of a failed scrape stand until the standby’s next scrape, and no longer', () => {
     const failed = [...BEFORE, marker(50), ...scrapes(60, 120)];
-    const output = [...BEFORE, marker(50), ...scrapes(53, 123)];
-    expect(kindsOf([failed, B], output)).toEqual(['a series ends while a replica has it']);
-    expect(kindsOf([failed, []], failed)).toEqual([]);
+    expect(kindsOf([failed, B], [...BEFORE, marker(50), ...scrapes(53, 123)])).toEqual([]);
+    expect(kindsOf([failed, scrapes(9, 129)], failed)).toEqual([]);
+    expect(kindsOf([failed, B], failed)).toEqual([GAP]);
+    expect(kindsOf([failed, B], failed, { lacksUp: true })).toEqual([]);
+  });
+
+  test('finds a standby’s stale marker in a series that its source continues', () => {
+    const failed = [...scrapes(3, 33), marker(43), ...scrapes(53, 123)];
+    const output = [...BEFORE, marker(43), ...scrapes(50, 120)];
+    expect(kindsOf([scrapes(0, 120), failed], output)).toEqual(['a series ends while a replica has it']);
   });
 
   test('expects one stale marker when all replicas end a series', () => {
@@ -126,17 +136,6 @@ describe('the judge of the promise', () => {
     const early = [...scrapes(3, 33), marker(43), ...scrapes(53, 123)];
     expect(kindsOf([late, early], late)).toEqual([]);
     expect(kindsOf([late, early], [...scrapes(3, 33), marker(43), ...scrapes(60, 120)])).toContain(GAP);
-  });
-
-  test('accepts a late stale marker only in a series without an up', () => {
-    const sentWith = (delayMs: number): readonly Delivered[] => [
-      ...BEFORE,
-      { ...marker(50), arrivedAtMs: 50_000 + delayMs },
-      ...scrapes(60, 120),
-    ];
-    expect(kindsOf([sentWith(12_000), B], sentWith(0), { lacksUp: true })).toEqual([]);
-    expect(kindsOf([sentWith(2000), B], sentWith(0), { lacksUp: true })).toContain(GAP);
-    expect(kindsOf([sentWith(12_000), B], sentWith(0))).toContain(GAP);
   });
 
   test('accepts two stale markers in a row if one replica sent both', () => {

@@ -19,6 +19,9 @@ import { keyOf, type MixedPair, type MixedStage, REPLICAS, withMixedStage } from
 /** What arrived this long before the end must be in the store. The pairs are still sending. */
 const SETTLE_MS = 60_000;
 
+/** Dedup takes a replica for silent after 10 s, once a scrape is 6 s overdue. */
+const LIVE_PAUSE_MS = 16_000;
+
 export interface JobFigures {
   readonly sender: Sender;
   readonly job: string;
@@ -104,6 +107,14 @@ function casesOf(
       sent[number]?.get(replica)?.push({ timestampMs: timestampsMs[at] ?? 0, value: values[at] ?? NaN, arrivedAtMs });
     }
   }
+  const heardMs = REPLICAS.map((name) =>
+    recording.requests.flatMap(({ replica, arrivedAtMs }) => (replica === name ? arrivedAtMs : [])),
+  );
+  const ups = new Map(
+    recording.series.flatMap(({ labels }, number) =>
+      labels['__name__'] === 'up' ? [[labels['job'], [...(sent[number]?.values() ?? [])]] as const] : [],
+    ),
+  );
   const byJob = new Map<string, SeriesCase[]>();
   const scrapes = new Map<string, Set<number>>();
   for (const { key, labels } of recording.series) {
@@ -126,12 +137,19 @@ function casesOf(
       isCounter: /_(total|count|sum|bucket)$/.test(metric),
       replicas: [...(sent[number]?.values() ?? [])],
       output,
-      lacksUp: labels['cluster'] !== sender,
+      lacksUp: labels['cluster'] !== sender || !ups.has(job),
+      wasLive: (replica, fromMs, toMs) => wasLive(heardMs[replica] ?? [], ups.get(job)?.[replica] ?? [], fromMs, toMs),
       scrapesMs: [...(scrapes.get(targetOf(labels)) ?? [])],
       isSameValue: roundingOf(output),
     });
   }
   return byJob;
+}
+
+function wasLive(heardMs: readonly number[], up: readonly Delivered[], fromMs: number, toMs: number): boolean {
+  const isWithin = (atMs: number): boolean => atMs >= fromMs && atMs <= toMs;
+  const hasFailed = up.some(({ value, arrivedAtMs }) => value === 0 && isWithin(arrivedAtMs));
+  return !hasFailed && neighbours(heardMs.filter(isWithin)).every(([a, b]) => b - a <= LIVE_PAUSE_MS);
 }
 
 /** VictoriaMetrics keeps twelve digits, and fewer of a value that is tiny beside the series' largest. */
