@@ -1,14 +1,14 @@
 # From the root of the repository:
 #   docker build -f deploy/Dockerfile --build-arg TANDEM_COMMIT=$(git rev-parse HEAD) -t tandem .
 
-FROM node:26-bookworm-slim AS build
+FROM node:26-trixie-slim AS build
 WORKDIR /src
 COPY . .
 ARG TANDEM_COMMIT
 RUN npm run package \
  && npm install --global --prefix /opt/tandem --ignore-scripts --no-audit --no-fund ./dist/tandem-ha-*.tgz
 
-FROM debian:bookworm-slim
+FROM debian:trixie-slim
 LABEL org.opencontainers.image.title="Tandem" org.opencontainers.image.licenses="Apache-2.0"
 # The C library's allocator keeps most of what a rule gives up, which leaves no room for the next peak. jemalloc returns it.
 # Node needs libatomic.

@@ -21,7 +21,7 @@ jobs:
       env:
         XDG_CACHE_HOME: /cache
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The chaos lane builds the released commits.
           fetch-depth: 0
@@ -30,12 +30,12 @@ jobs:
       - name: Install Java and Maven, for Kafka
         run: apt-get update && apt-get install --yes --no-install-recommends default-jre-headless maven
       - name: Install Go, for the OpenTelemetry Collector and Telegraf
-        uses: actions/setup-go@v5
+        uses: actions/setup-go@v7
         with:
           go-version: stable
           cache: false
       - name: Install micromamba, for Helm, Compose, Kubernetes and actionlint
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none

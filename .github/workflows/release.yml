@@ -19,11 +19,11 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
       - name: Compare the tag with the versions of the package and the chart
         run: |
           version=${GITHUB_REF_NAME#v}

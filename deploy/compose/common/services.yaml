@@ -17,7 +17,7 @@ services:
       - ./rollups.yml:/etc/tandem/rollups.yml:ro
 
   prometheus:
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.17.1
     restart: unless-stopped
     command:
       - --config.file=/etc/prometheus/prometheus.yml
@@ -26,12 +26,12 @@ services:
       - ../../prometheus/tandem.rules.yml:/etc/prometheus/tandem.rules.yml:ro
 
   victoria:
-    image: victoriametrics/victoria-metrics:v1.128.0
+    image: victoriametrics/victoria-metrics:v1.159.0
     restart: unless-stopped
     command: [-storageDataPath=/storage]
 
   grafana:
-    image: grafana/grafana:12.3.1
+    image: grafana/grafana:13.2.3
     restart: unless-stopped
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: 'true'

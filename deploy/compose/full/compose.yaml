@@ -22,7 +22,7 @@ x-grafana: &grafana
 
 services:
   kafka:
-    image: apache/kafka:4.1.0
+    image: apache/kafka:4.4.0
     restart: unless-stopped
     stop_grace_period: 45s
     environment:
@@ -48,7 +48,7 @@ services:
       start_period: 5m
 
   redis:
-    image: redis:7.4-alpine
+    image: redis:8.12-alpine
     restart: unless-stopped
     volumes: ['redis:/data']
     healthcheck:
@@ -126,13 +126,13 @@ services:
     volumes: ['victoria:/storage']
 
   postgres:
-    image: postgres:17-alpine
+    image: postgres:19-alpine
     restart: unless-stopped
     networks: [database]
     environment:
       POSTGRES_USER: grafana
       POSTGRES_PASSWORD: ${GRAFANA_DATABASE_PASSWORD:-example}
-    volumes: ['postgres:/var/lib/postgresql/data']
+    volumes: ['postgres:/var/lib/postgresql']
     healthcheck:
       # The temporary server that initialises the database does not listen on TCP.
       test: [CMD, pg_isready, --host=127.0.0.1, --username=grafana]
@@ -151,7 +151,7 @@ services:
       grafana-1: { condition: service_healthy }
 
   proxy:
-    image: haproxy:3.2-alpine
+    image: haproxy:3.5-alpine
     restart: unless-stopped
     ports: ['127.0.0.1:3000:3000']
     volumes: ['./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro']

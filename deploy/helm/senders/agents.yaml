@@ -68,7 +68,7 @@ spec:
                   matchLabels: { app.kubernetes.io/name: agents }
       containers:
         - name: prometheus
-          image: quay.io/prometheus/prometheus:v3.5.0
+          image: quay.io/prometheus/prometheus:v3.17.1
           args: [--agent, --config.file=/etc/agent/prometheus.yml, --storage.agent.path=/prometheus]
           env:
             - name: POD_NAME

@@ -30,32 +30,33 @@ interface StandIn {
 const CACHE = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'tandem', 'stand-ins');
 const LOCK_TIMEOUT_MS = 60 * 60_000;
 const KEY_LABEL = 'stand-in-key';
-const DEBIAN = 'docker.io/library/debian:bookworm-slim';
+const DEBIAN = 'docker.io/library/debian:trixie-slim';
+/** Whatever its name says, each stand-in is made from Debian 12, and its recipe names that release's packages. */
 const DEBOOTSTRAP: Command = ['debootstrap', '--variant=minbase', 'bookworm', 'root'];
 
 const STAND_INS: readonly StandIn[] = [
   {
-    image: 'docker.io/library/node:26-bookworm-slim',
+    image: 'docker.io/library/node:26-trixie-slim',
     recipe: 'node',
     download: ['npm', 'install', '--prefix=.', '--ignore-scripts', `node-linux-${process.arch}@26.15.1`, 'npm@11.21.3'],
   },
   {
-    image: 'docker.io/apache/kafka:4.1.0',
+    image: 'docker.io/apache/kafka:4.4.0',
     recipe: 'kafka',
     programs: async () => ({ libs: (await kafkaArtifacts('4.1.0')).lib }),
   },
-  { image: 'docker.io/library/redis:7.4-alpine', recipe: 'redis' },
-  { image: 'docker.io/library/postgres:17-alpine', recipe: 'postgres' },
-  { image: 'docker.io/library/haproxy:3.2-alpine', recipe: 'haproxy' },
-  { image: 'docker.io/grafana/grafana:12.3.1', recipe: 'not-grafana' },
+  { image: 'docker.io/library/redis:8.12-alpine', recipe: 'redis' },
+  { image: 'docker.io/library/postgres:19-alpine', recipe: 'postgres' },
+  { image: 'docker.io/library/haproxy:3.5-alpine', recipe: 'haproxy' },
+  { image: 'docker.io/grafana/grafana:13.2.3', recipe: 'not-grafana' },
   {
-    image: 'docker.io/prom/prometheus:v3.5.0',
+    image: 'docker.io/prom/prometheus:v3.17.1',
     recipe: 'prometheus',
     needs: prometheus3,
     programs: async () => ({ prometheus: await acquireBinary({ binary: 'prometheus' }) }),
   },
   {
-    image: 'docker.io/victoriametrics/victoria-metrics:v1.128.0',
+    image: 'docker.io/victoriametrics/victoria-metrics:v1.159.0',
     recipe: 'victoria-metrics',
     needs: victoriaMetrics,
     programs: async () => ({ 'victoria-metrics': await acquireBinary({ binary: 'victoria-metrics' }) }),

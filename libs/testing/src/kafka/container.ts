@@ -8,7 +8,7 @@ export interface KafkaContainer {
   stop(): Promise<void>;
 }
 
-const IMAGE = 'apache/kafka:4.1.0';
+const IMAGE = 'apache/kafka:4.4.0';
 const CLIENT_PORT = 9092;
 const START_TIMEOUT_MS = 240_000;
 

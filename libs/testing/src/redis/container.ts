@@ -11,7 +11,7 @@ export interface RedisContainer {
   close(): Promise<void>;
 }
 
-const IMAGE = 'redis:7.4-alpine';
+const IMAGE = 'redis:8.12-alpine';
 const PORT = 6379;
 
 /** Starts a server through testcontainers. */

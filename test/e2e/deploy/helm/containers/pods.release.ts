@@ -83,7 +83,7 @@ async function runKafkaAndRedis(): Promise<void> {
 /** Returns its URL. */
 async function runStore(): Promise<string> {
   const login = [`-httpAuth.username=${STORE_LOGIN.username}`, `-httpAuth.password=${PASSWORD}`];
-  await runServer('store', 'victoriametrics/victoria-metrics:v1.128.0', ...login);
+  await runServer('store', 'victoriametrics/victoria-metrics:v1.159.0', ...login);
   const url = `http://${await addressOf('store')}:8428`;
   await until(() => httpOk(`${url}/health`), { what: 'the store', ...SELDOM });
   return url;
