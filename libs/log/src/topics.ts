@@ -21,6 +21,8 @@ export interface TopicSettings {
   readonly maxRecordBytes: number;
   /** Kafka keeps each record's `appendedMs` until `finishFilling`. No service accepts the topic before that. */
   readonly isBeingFilled?: boolean;
+  /** The retention and segments that it had on Kafka, by the names of the settings. They replace the derived ones. */
+  readonly limits?: Readonly<Record<string, string>>;
 }
 
 const HOUR = 3_600_000;

@@ -26,6 +26,7 @@ import { storedPosition } from './group/kept-position.ts';
 import { listReaderships, type Readership } from './group/list-groups.ts';
 import { progressAt } from './group/offset-metadata.ts';
 import { SessionTimeout } from './group/session-timeout.ts';
+import { KafkaMaintenance } from './maintenance/maintenance.ts';
 import { Fetcher } from './read/fetcher.ts';
 import { Offsets } from './read/offsets.ts';
 import { type ReadContext, readPartition } from './read/partition-reader.ts';
@@ -104,6 +105,7 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
 }
 
 export class KafkaLog implements Log {
+  readonly maintenance: KafkaMaintenance;
   readonly #cluster: Cluster;
   readonly #appender: Appender;
   readonly #offsets: Offsets;
@@ -158,6 +160,7 @@ export class KafkaLog implements Log {
     const { handoverTimeoutMs = DEFAULT_HANDOVER_MS } = options;
     const timeouts = { timeoutMs, session, transactionTimeoutMs, handoverTimeoutMs };
     this.#groupContext = { cluster, offsets, logger, onExpired, ...timeouts };
+    this.maintenance = new KafkaMaintenance({ cluster, offsets, logger, timeoutMs, closing: this.#closing.signal });
   }
 
   async append(records: readonly OutgoingRecord[]): Promise<readonly Position[]> {

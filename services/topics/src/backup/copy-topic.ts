@@ -1,60 +1,78 @@
-import { type Log, LogError, type LogRecord, type OutgoingRecord, type RecordReader } from '@tandem/log';
-import { HEADER } from '@tandem/records';
+// What a move and a restore share: both fill new topics on Kafka with the records of another log.
+import { isTopicOf } from '@tandem/admin/log/embedded';
+import type { LogRecord, TopicId, TopicSettings } from '@tandem/log';
+import type { KafkaLog } from '@tandem/log/kafka';
 
-/** A record of this kind stands for one that damage has removed, so that those after it keep their offsets. */
-const LOST = {
-  key: null,
-  value: new Uint8Array(),
-  headers: { [HEADER.kind]: 'lost' },
-};
-const MAX_APPEND_RECORDS = 10_000;
+/**
+ * These compacted topics have far more offsets than records, and nothing cites their offsets. Their gaps close. In all
+ * other topics each record keeps its offset, so that positions and the offsets inside records stay right.
+ */
+const RENUMBERED: readonly TopicId[] = [
+  'clusters',
+  'alerts',
+  'silences',
+  'nflog',
+  'members',
+  'instances',
+  'window-index',
+  'aggregate-forms',
+];
 
-export interface PartitionCopy {
-  readonly from: RecordReader;
-  readonly source: string;
-  /** Its topic `destination` must be empty, and keep the append times. */
-  readonly to: Pick<Log, 'append'>;
-  readonly destination: string;
-  readonly partition: number;
-  /** Whether each copy is as far from the beginning as its original. Otherwise the gaps between offsets close. */
-  readonly keepsDistances: boolean;
-  /** Sees each record, and returns what to store for it. */
-  readonly map: (record: LogRecord) => LogRecord;
+const PARTITIONS_AT_ONCE = 8;
+
+/** The contents of a partition. No record lies below `start`. */
+export interface PartitionContents {
+  readonly start: number;
+  readonly end: number;
+  readonly records: AsyncIterable<readonly LogRecord[]>;
 }
 
-/** Copies a partition with its append times, and returns the bounds that the original had. */
-export async function copyPartition(copy: PartitionCopy): Promise<{ readonly start: number; readonly end: number }> {
-  const { from, source, to, destination: topic, partition, keepsDistances, map } = copy;
-  const { start, end } = await from.bounds(source, partition);
-  // Kafka refuses a record from the future, which a clock that was ahead may have left.
-  const nowMs = Date.now();
-  let waiting: OutgoingRecord[] = [];
-  let count = 0;
-  let lastMs = nowMs;
-  const flush = async (): Promise<void> => {
-    const last = (await to.append(waiting)).at(-1);
-    waiting = [];
-    if (last !== undefined && last.offset !== count - 1)
-      throw new LogError('misconfigured', `cannot fill "${topic}": something else writes to it`);
-  };
-  const add = async ({ key, value, headers }: Pick<LogRecord, 'key' | 'value' | 'headers'>): Promise<void> => {
-    waiting.push({ topic, partition, key, value, headers, appendedMs: lastMs });
-    count++;
-    if (waiting.length >= MAX_APPEND_RECORDS) await flush();
-  };
-  const fillUpTo = async (offset: number): Promise<void> => {
-    if (!keepsDistances) return;
-    for (let lost = offset - start - count; lost > 0; lost--) await add(LOST);
-  };
-  for await (const { records } of from.read({ topic: source, partition, from: start, until: end })) {
-    for (const record of records) {
-      lastMs = Math.min(record.timestampMs, nowMs);
-      await fillUpTo(record.offset);
-      await add(map(record));
-    }
-    await flush();
+/** Creates topics that no service accepts before `finishFilling`. @throws {Error} if one of them exists */
+export async function createForFilling(log: KafkaLog, topics: readonly TopicSettings[]): Promise<void> {
+  const outcomes = await log.createTopics(topics.map((topic) => ({ ...topic, isBeingFilled: true })));
+  const taken = outcomes.find(({ outcome }) => outcome === 'exists');
+  if (taken !== undefined) throw new Error(`something else has created the topic "${taken.topic}"`);
+}
+
+/** Fills a topic that `createForFilling` has made. */
+export async function fillTopic(
+  log: KafkaLog,
+  prefix: string,
+  { name: topic, partitions }: TopicSettings,
+  contentsOf: (partition: number) => Promise<PartitionContents> | PartitionContents,
+): Promise<void> {
+  await forPartitions(partitions, async (partition) => {
+    const contents = await contentsOf(partition);
+    const stored = isTopicOf(prefix, RENUMBERED, topic) ? renumbered(contents) : contents;
+    await log.maintenance.fill({ topic, partition, ...stored });
+  });
+}
+
+/** Works on some partitions at a time, and returns the results by partition. Nothing runs any more when it rejects. */
+export async function forPartitions<T>(count: number, work: (partition: number) => Promise<T>): Promise<readonly T[]> {
+  const results: T[] = [];
+  while (results.length < count) {
+    const length = Math.min(PARTITIONS_AT_ONCE, count - results.length);
+    const running = Array.from({ length }, (_, index) => work(results.length + index));
+    await Promise.allSettled(running);
+    results.push(...(await Promise.all(running)));
   }
-  await fillUpTo(end);
-  await flush();
-  return { start, end };
+  return results;
+}
+
+function renumbered({ records }: PartitionContents): PartitionContents {
+  let next = 0;
+  return { start: 0, end: 0, records: withOffsets(records, () => next++) };
+}
+
+export async function* withOffsets(
+  batches: AsyncIterable<readonly LogRecord[]>,
+  offsetOf: (record: LogRecord) => number,
+): AsyncGenerator<readonly LogRecord[], void, void> {
+  for await (const batch of batches) {
+    yield batch.map((record) => {
+      const { timestampMs, key, value, headers } = record;
+      return { offset: offsetOf(record), timestampMs, key, value, headers };
+    });
+  }
 }

@@ -12,6 +12,7 @@ import {
   type LogLayout,
   type LogRecord,
   physicalTopicName,
+  type ReadRequest,
   REPARTITIONED_TOPICS,
   restoreRecord,
   topicName,
@@ -19,11 +20,9 @@ import {
   type TopicSettings,
 } from '@tandem/log';
 import type { Backup, EmbeddedLog } from '@tandem/log/embedded';
-import type { KafkaLog } from '@tandem/log/kafka';
-import { windowPartRecord } from '@tandem/records';
+import type { GroupPosition, KafkaLog } from '@tandem/log/kafka';
 import { describeError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
-import { sleep, whenAborted } from '@tandem/runtime/time';
 
 import type { TopicsConfig } from '../config.ts';
 import { consumersOf, partitionLag } from '../lag/consumer-lag.ts';
@@ -32,7 +31,7 @@ import { withActiveLayout } from '../setup/active-layout.ts';
 import { openExistingDriver } from '../setup/storage-path.ts';
 import { topicOptions } from '../setup/topic-options.ts';
 import { requireBackup } from './backup.ts';
-import { copyPartition } from './copy-topic.ts';
+import { createForFilling, fillTopic, withOffsets } from './copy-topic.ts';
 
 interface MoveOptions {
   /** The configuration for Kafka. */
@@ -44,9 +43,6 @@ interface MoveOptions {
   /** Receives progress messages. */
   readonly report: (text: string) => void;
 }
-
-/** A group gets its partitions within the brokers' delay of a first rebalance, which is 3 s by default. */
-const JOIN_TIMEOUT_MS = 120_000;
 
 /**
  * Creates the topics and fills them. It changes nothing in the folder, and no service starts on the topics before it has
@@ -76,8 +72,6 @@ class Move {
   readonly #oldTopics: ReadonlySet<string>;
   /** By the unprefixed names of the topics whose offsets stay. */
   readonly #starts: Record<string, number[]> = {};
-  /** The offsets that the records of `windows` had, by partition. Their copies are numbered without gaps. */
-  readonly #windowOffsets: number[][] = [];
   readonly #copied = { records: 0, bytes: 0 };
 
   constructor(from: EmbeddedLog, to: KafkaLog, options: MoveOptions) {
@@ -103,7 +97,8 @@ class Move {
     await this.#requireUnexpired(oldConfig);
     await this.#requireMissing(topics);
     try {
-      await this.#to.createTopics(topics.map((topic) => ({ ...topic, isBeingFilled: true })));
+      await this.#to.maintenance.endFills(topics);
+      await createForFilling(this.#to, topics);
       await this.#fill(topics, layout);
       for (const { name } of topics) await this.#to.finishFilling(name);
     } catch (error) {
@@ -160,20 +155,21 @@ class Move {
     // Positions and stored state cite offsets of these topics. Nothing cites those of `clusters`.
     const cited = new Set(REPARTITIONED_TOPICS.flatMap((id) => versions.map((one) => physicalTopicName(id, one))));
     const ends: { readonly topic: string; readonly partition: number; readonly end: number }[] = [];
-    for (const { name, partitions, policy } of topics) {
+    for (const topic of topics) {
+      const { name, policy } = topic;
       const id = name.slice(this.#prefix.length);
       const source = this.#oldPrefix + id;
       if (id === 'layout' || !this.#oldTopics.has(source)) continue;
-      const keepsDistances = (cited.has(id) || id === 'aggregates') && policy === 'delete';
       const bytesBefore = this.#copied.bytes;
-      for (let partition = 0; partition < partitions; partition++) {
-        if (id === 'windows') this.#windowOffsets.push([]);
-        const map = (record: LogRecord): LogRecord => this.#see(id, partition, record);
-        const copy = { from: this.#from, source, to: this.#to, destination: name, partition, keepsDistances, map };
-        const { start, end } = await copyPartition(copy);
-        if (keepsDistances) (this.#starts[id] ??= []).push(start);
+      await fillTopic(this.#to, this.#prefix, topic, async (partition) => {
+        const { start, end } = await this.#from.bounds(source, partition);
+        // The layout remembers the offsets before the first record, which spares filling them.
+        const shift = policy === 'delete' ? start : 0;
+        if ((cited.has(id) || id === 'aggregates') && policy === 'delete') (this.#starts[id] ??= [])[partition] = start;
         ends.push({ topic: source, partition, end });
-      }
+        const records = this.#read({ topic: source, partition, from: start, until: end });
+        return { start: 0, end: end - shift, records: withOffsets(records, ({ offset }) => offset - shift) };
+      });
       this.#options.report(`copied ${name} (${formatBytes(this.#copied.bytes - bytesBefore)})`);
     }
     // Only positions cite the offsets of `aggregates`, and those are moved.
@@ -191,22 +187,16 @@ class Move {
     }
   }
 
-  /** Counts a record, and points an entry of `window-index` to the copies of its part, which are made before it. */
-  #see(id: string, partition: number, record: LogRecord): LogRecord {
-    this.#copied.records++;
-    this.#copied.bytes += (record.key?.length ?? 0) + (record.value?.length ?? 0);
-    if (id === 'windows') this.#windowOffsets[partition]?.push(record.offset);
-    const part = id === 'window-index' && record.value !== null ? windowPartRecord.decode(record) : undefined;
-    if (part?.ok !== true) return record;
-    const offsets = this.#windowOffsets[part.value.partition % this.#windowOffsets.length] ?? [];
-    const renumbered = (offset: number): number => offsets.findLastIndex((one) => one < offset) + 1;
-    const { fromOffset, untilOffset } = part.value;
-    const moved = { ...part.value, fromOffset: renumbered(fromOffset), untilOffset: renumbered(untilOffset) };
-    return { ...record, value: windowPartRecord.encode(moved).value };
+  async *#read(request: ReadRequest): AsyncGenerator<readonly LogRecord[], void, void> {
+    for await (const { records } of this.#from.read(request)) {
+      this.#copied.records += records.length;
+      for (const { key, value } of records) this.#copied.bytes += (key?.length ?? 0) + (value?.length ?? 0);
+      yield records;
+    }
   }
 
   async #copyPositions(): Promise<void> {
-    const places = new Map<string, Place[]>();
+    const places: GroupPosition[] = [];
     for (const { group, topic, partition } of this.#from.claimed()) {
       const id = topic.slice(this.#oldPrefix.length);
       const start = topic.startsWith(this.#oldPrefix) ? this.#starts[id]?.[partition] : undefined;
@@ -216,48 +206,22 @@ class Move {
       // A progress counts from its position, which moves if retention has overtaken it.
       const progress = position >= start ? stored?.progress : undefined;
       const name = this.#prefix + group.slice(this.#oldPrefix.length);
-      const place = { topic: this.#prefix + id, partition, position: Math.max(0, position - start), progress };
-      places.set(name, [...(places.get(name) ?? []), place]);
+      places.push({
+        group: name,
+        topic: this.#prefix + id,
+        partition,
+        position: Math.max(0, position - start),
+        progress,
+      });
     }
     const old = registryPlace(this.#oldPrefix);
     const registry = await this.#from.committedProgress(old.group, old.topic, old.partition);
-    const { group: ofRegistry, ...partition } = registryPlace(this.#prefix);
-    if (registry !== undefined) places.set(ofRegistry, [{ ...partition, position: 0, progress: registry.progress }]);
-    await Promise.all(Array.from(places, ([group, own]) => commitAll(this.#to, group, own)));
+    if (registry !== undefined)
+      places.push({ ...registryPlace(this.#prefix), position: 0, progress: registry.progress });
+    for (const place of places) await this.#to.maintenance.setPosition(place);
   }
 
   #refusal(cause: string): CommandExit {
     return CommandExit.failed(`cannot restore "${resolve(this.#options.folder)}" to Kafka: ${cause}`);
   }
-}
-
-interface Place {
-  readonly topic: string;
-  readonly partition: number;
-  readonly position: number;
-  readonly progress: string | undefined;
-}
-
-/** Joins a group as its only member, and commits its positions. */
-async function commitAll(log: KafkaLog, group: string, places: readonly Place[]): Promise<void> {
-  const open = new Set(places);
-  const over = new AbortController();
-  let failure: unknown = 'another process has joined it';
-  const membership = await log.join({
-    group,
-    topics: [...new Set(places.map(({ topic }) => topic))],
-    onError: (error) => (failure = error),
-    onClaim: async (claim) => {
-      const place = places.find(({ topic, partition }) => topic === claim.topic && partition === claim.partition);
-      if (place !== undefined) {
-        await claim.commit(place.position, [], place.progress);
-        open.delete(place);
-      }
-      if (open.size === 0) over.abort();
-      await whenAborted(claim.signal);
-    },
-  });
-  await sleep(JOIN_TIMEOUT_MS, over.signal);
-  await membership.leave();
-  if (open.size > 0) throw new Error(`cannot store the position of group "${group}": ${describeError(failure)}`);
 }

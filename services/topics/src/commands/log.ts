@@ -9,7 +9,10 @@ import { formatBytes, plural } from '@tandem/api/format';
 import type { Damage, EmbeddedLog } from '@tandem/log/embedded';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
-import { backUp, type Copied, restore } from '../backup/backup.ts';
+import { backUp, type Copied, requireNoBackup, restore } from '../backup/backup.ts';
+import { backUpKafka, type KafkaCopy } from '../backup/kafka/back-up.ts';
+import { hasKafkaBackup } from '../backup/kafka/manifest.ts';
+import { restoreKafka } from '../backup/kafka/restore.ts';
 import { moveToKafka } from '../backup/move-to-kafka.ts';
 import { openExistingDriver } from '../setup/storage-path.ts';
 import type { Drivers, TopicsHost } from './host.ts';
@@ -43,16 +46,33 @@ export async function repairLog(_args: unknown, host: TopicsHost): Promise<Answe
 
 /** Runs `tandem log backup`. It exits with 1 if damaged records are left out. */
 export async function backUpLog({ folder, isStateOnly }: Arguments<typeof BACKUP>, host: TopicsHost): Promise<Answer> {
-  const { config, logger } = host.drivers();
-  requireEmbedded(config);
+  const drivers = host.drivers();
+  const { config, logger } = drivers;
+  if (config.stream.driver === 'kafka') {
+    requireNoBackup(folder);
+    const copy = await backUpKafka({ ...drivers, folder, report: console.error }, isStateOnly);
+    return kafkaAnswer(copy, `to ${resolve(folder)}.`, { folder: resolve(folder) });
+  }
   const copied = await backUp(config, folder, isStateOnly, logger);
   return answerOf(copyOutcome(copied, folder, `The backup has all the rest. ${REPAIR_REMEDY}`));
 }
 
-/** Runs `tandem log restore`. It exits with 1 if damaged records are left out. */
-export async function restoreLog({ folder }: Arguments<typeof RESTORE>, host: TopicsHost): Promise<Answer> {
+/** Runs `tandem log restore`. It exits with 1 if damaged or undelivered records are missing. */
+export async function restoreLog(args: Arguments<typeof RESTORE>, host: TopicsHost): Promise<Answer> {
   const drivers = host.drivers();
   const { config, logger } = drivers;
+  const { folder, mayReplace, mayDrop } = args;
+  if (config.stream.driver === 'kafka' && hasKafkaBackup(folder)) {
+    const prefix = config.stream.kafka.topic_prefix;
+    const copy = await restoreKafka({ ...drivers, ...args, report: console.error });
+    return kafkaAnswer(copy, `to the topics ${prefix}*, which are now as they were at the backup.`, {
+      topic_prefix: prefix,
+    });
+  }
+  if ((mayReplace || mayDrop) && !hasKafkaBackup(folder))
+    throw CommandExit.usage(
+      `--replace and --drop-undelivered are for a backup of Kafka, and "${resolve(folder)}" has none`,
+    );
   if (config.stream.driver === 'kafka') return answerOf(await restoreToKafka(drivers, folder));
   const copied = await restore(config, folder, logger);
   const remedy = 'All the rest is restored. Start Tandem on it, or move it away and restore another backup.';
@@ -66,13 +86,22 @@ async function restoreToKafka(drivers: Drivers, folder: string): Promise<Outcome
   return { summary, fields: { topic_prefix: prefix, records, bytes }, damage, remedy: 'All the rest is restored.' };
 }
 
-function copyOutcome({ bytes, records, damage, isConverted }: Copied, to: string, remedy: string): Outcome {
+function copyOutcome({ bytes, records, damage }: Copied, to: string, remedy: string): Outcome {
   const folder = resolve(to);
-  const format = isConverted
-    ? ' The copy has this version’s format, so only "cp -a" makes one for the older version.'
-    : '';
-  const summary = `Copied ${plural(records, 'record')} (${formatBytes(bytes)}) to ${folder}.${format}`;
-  return { summary, fields: { folder, records, bytes }, damage, remedy };
+  const what = records === undefined ? 'the files of the log' : plural(records, 'record');
+  const summary = `Copied ${what} (${formatBytes(bytes)}) to ${folder}.`;
+  return { summary, fields: { folder, ...(records !== undefined && { records }), bytes }, damage, remedy };
+}
+
+function kafkaAnswer({ records, bytes, lost }: KafkaCopy, where: string, fields: Outcome['fields']): Answer {
+  const ok = lost.length === 0;
+  const summary = `Copied ${plural(records, 'record')} (${formatBytes(bytes)}) ${where}`;
+  const lines = [summary, ...lost.map((one) => `lost: ${one}`), ...(ok ? [] : ['All the rest is there.'])];
+  return {
+    result: { ok, ...fields, records, bytes, lost },
+    text: lines.map(printable).join('\n'),
+    exitCode: ok ? EXIT_CODES.clean : EXIT_CODES.failed,
+  };
 }
 
 function answerOf({ summary, fields, damage, remedy }: Outcome): Answer {
@@ -92,7 +121,7 @@ function damageJson({ file, fromByte, toByte, description, lost }: Damage): obje
 /** @throws {CommandExit} 2 if the configuration has no embedded log */
 function requireEmbedded({ stream }: Drivers['config']): void {
   if (stream.driver !== 'embedded') {
-    throw CommandExit.usage('"tandem log" is for the embedded log: Kafka checks and replicates its records by itself');
+    throw CommandExit.usage('this command is for the embedded log: Kafka checks and replicates its records by itself');
   }
 }
 

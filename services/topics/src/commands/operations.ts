@@ -5,7 +5,7 @@ import type { TopicsHost } from './host.ts';
 import { APPLY, BACKUP, CREATE, GROW, RENEW, RESTORE } from './parameters.ts';
 
 const TOPICS_GROUP: Group = { name: 'topics', summary: 'manage the topics of the log' };
-const LOG_GROUP: Group = { name: 'log', summary: 'verify, repair, back up and restore the embedded log' };
+const LOG_GROUP: Group = { name: 'log', summary: 'back up, restore, verify and repair the log' };
 const TOPICS = { group: TOPICS_GROUP, role: 'local', isConfigured: true } as const;
 const LOG = { group: LOG_GROUP, role: 'local', isConfigured: true, json: 'print JSON' } as const;
 
@@ -63,7 +63,7 @@ export const TOPICS_OPERATIONS: readonly Operation<TopicsConfig, TopicsHost>[] =
   operation({
     ...LOG,
     name: 'verify',
-    summary: 'check every record against its checksum',
+    summary: 'check every record of the embedded log against its checksum',
     examples: ['tandem log verify --storage.path=data'],
     note: 'It works while Tandem runs, and exits with 1 on damage.',
     parameters: {},
@@ -81,8 +81,11 @@ export const TOPICS_OPERATIONS: readonly Operation<TopicsConfig, TopicsHost>[] =
   operation({
     ...LOG,
     name: 'backup',
-    summary: 'copy the log as it is at one moment',
-    examples: ['tandem log backup /backup/monday --storage.path=data'],
+    summary: 'copy the log into a folder, in whatever format it has',
+    examples: [
+      'tandem log backup /backup/monday --storage.path=data',
+      'tandem log backup /backup/monday --state-only --config.file=kafka.yaml',
+    ],
     note: 'It works while Tandem runs, and exits with 1 if it had to leave out damaged records.',
     parameters: BACKUP,
     load: async () => (await import('./log.ts')).backUpLog,
@@ -93,9 +96,10 @@ export const TOPICS_OPERATIONS: readonly Operation<TopicsConfig, TopicsHost>[] =
     summary: 'make a backup the configured log, or move a data folder to Kafka',
     examples: [
       'tandem log restore /backup/monday --storage.path=data',
+      'tandem log restore /backup/monday --replace --config.file=kafka.yaml',
       'tandem log restore data --config.file=kafka.yaml',
     ],
-    note: 'It replaces no log, and exits with 1 if it had to leave out damaged records.',
+    note: 'Stop Tandem first. It replaces a log only with --replace, and exits with 1 if damaged or undelivered records are missing.',
     parameters: RESTORE,
     load: async () => (await import('./log.ts')).restoreLog,
   }),

@@ -36,4 +36,6 @@ export const BACKUP = {
 
 export const RESTORE = {
   folder: takes.text('<folder>', 'a folder that "tandem log backup" has written, or that of a stopped Tandem'),
+  mayReplace: takes.switch('--replace', 'on Kafka, discard all that the topics have got since the backup'),
+  mayDrop: takes.switch('--drop-undelivered', 'do so even if samples go that a consumer has yet to read'),
 };

@@ -2,21 +2,20 @@ import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { encodeRegistry, readTargetRegistry, registryPlace } from '@tandem/admin/log/target-registry';
-import { type Claim, type Log, type LogRecord, type RecordReader, topicSettings } from '@tandem/log';
+import { type Claim, type Log, topicSettings } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { type KafkaLog, openKafkaLog } from '@tandem/log/kafka';
-import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { windowPartRecord } from '@tandem/records';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { acquireKafka, type Kafka, kafka, tempDir, uniquePrefix, until } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 
-import { copyPartition } from '../../src/backup/copy-topic.ts';
 import { moveToKafka } from '../../src/backup/move-to-kafka.ts';
 import type { TopicsConfig } from '../../src/config.ts';
 import { growPartitions } from '../../src/layout/change-layout.ts';
 import { withActiveLayout } from '../../src/setup/active-layout.ts';
 import { CONFIG, configOf, PREFIX, readAll, topic } from '../layout/layout-fixture.ts';
+import { contents } from './contents.ts';
 
 const TIMEOUT_MS = 300_000;
 const PART = { stage: 'source', layout: 0, partition: 1, writer: 'rollup', level: 0, fromMs: 0, keepMs: 1, records: 2 };
@@ -32,20 +31,6 @@ function append(log: Log, name: string, partition: number, ...texts: readonly st
   return log.append(
     bytes.map((value) => ({ topic: name, partition, key: hasKeys ? value : null, value, headers: { a: 'b' } })),
   );
-}
-
-async function contents(log: RecordReader, name: string, partition: number): Promise<readonly LogRecord[]> {
-  const { start: from, end } = await log.bounds(name, partition);
-  const all: LogRecord[] = [];
-  for await (const { records } of log.read({ topic: name, partition, from, until: end })) all.push(...records);
-  const copyOf = (bytes: Uint8Array | null): Buffer | null => bytes && Buffer.from(bytes);
-  return all.map(({ offset, timestampMs, key, value, headers }) => ({
-    offset,
-    timestampMs,
-    headers: { ...headers },
-    key: copyOf(key),
-    value: copyOf(value),
-  }));
 }
 
 async function register(log: Log): Promise<void> {
@@ -152,13 +137,13 @@ describeWith('an embedded log that has lost its oldest records and has grown', (
   test('finds the parts of its long windows on Kafka', async () => {
     const [entry] = await contents(to, `${prefix}window-index`, 0);
     expect(entry && windowPartRecord.decode(entry)).toMatchObject({
-      value: { ...PART, fromOffset: 1, untilOffset: 3 },
+      value: { ...PART, fromOffset: 4, untilOffset: 6 },
     });
     const windows = await contents(to, `${prefix}windows`, 1);
     expect(windows.map(({ offset, value }) => `${offset} ${String(value)}`)).toEqual([
-      '0 other',
-      '1 first',
-      '2 second',
+      '3 other',
+      '4 first',
+      '5 second',
     ]);
   });
 
@@ -180,23 +165,4 @@ describeWith('an embedded log that has lost its oldest records and has grown', (
     },
     TIMEOUT_MS,
   );
-});
-
-test('the records after a damaged range keep their offsets', async () => {
-  const log = new MemoryLog(new MemoryLogStorage());
-  await log.createTopics(topicSettings({ prefix: PREFIX, partitions: 1 }));
-  await append(log, topic('deduped'), 0, 'a', 'damaged', 'b', 'damaged');
-  const damaged: RecordReader = {
-    bounds: (...at) => log.bounds(...at),
-    offsetAt: (...at) => log.offsetAt(...at),
-    partitions: (name) => log.partitions(name),
-    async *read(request) {
-      for await (const batch of log.read(request))
-        yield { ...batch, records: batch.records.filter(({ offset }) => offset % 2 === 0) };
-    },
-  };
-  const ends = { from: damaged, source: topic('deduped'), to: log, destination: topic('rollups') };
-  await copyPartition({ ...ends, partition: 0, keepsDistances: true, map: (record) => record });
-  const copies = await contents(log, topic('rollups'), 0);
-  expect(copies.map(({ value, headers }) => headers['kind'] ?? String(value))).toEqual(['a', 'lost', 'b', 'lost']);
 });

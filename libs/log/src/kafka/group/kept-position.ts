@@ -15,7 +15,7 @@ import { retry } from '../wire/retry.ts';
  * which counts only when the first has no offset.
  */
 
-const RETENTION_MS = 2 * 365 * 24 * 3_600_000;
+export const RETENTION_MS = 2 * 365 * 24 * 3_600_000;
 /** The most work that is repeated if a crash is followed by the expiry of the offsets. */
 const INTERVAL_MS = 15_000;
 /** A partition's next owner waits for the last copy. */

@@ -104,7 +104,7 @@ function throwWorst(failed: readonly ProduceResult[]): void {
 }
 
 /** Splits one partition's records into batches, in order. */
-function splitBatches(records: readonly OutgoingRecord[]): OutgoingRecord[][] {
+export function splitBatches(records: readonly OutgoingRecord[]): OutgoingRecord[][] {
   const batches: OutgoingRecord[][] = [[]];
   let bytes = 0;
   for (const record of records) {

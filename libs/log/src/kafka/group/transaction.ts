@@ -45,7 +45,7 @@ interface Epoch {
 }
 
 /** The default of the brokers' `transaction.max.timeout.ms`. A timeout that they refuse is halved. */
-const PATIENT_TIMEOUT_MS = 15 * 60_000;
+export const PATIENT_TIMEOUT_MS = 15 * 60_000;
 const MIN_TIMEOUT_MS = 1000;
 /** The share of its timeout for which a transaction waits for a quota. The rest is left for ending it. */
 const WAITING_SHARE = 2 / 3;
@@ -116,6 +116,20 @@ export class TransactionalProducer {
     }
   }
 
+  /** Begins a transaction whose records the caller sends itself, with `fields`. Only `abort` ends it. */
+  begin(output: TopicPartition): Promise<void> {
+    return this.#addPartitions([output]);
+  }
+
+  abort(): Promise<void> {
+    return this.#endTransaction(false);
+  }
+
+  /** The timeout that the brokers have accepted. */
+  get transactionTimeoutMs(): number {
+    return this.#epoch.transactionTimeoutMs;
+  }
+
   /**
    * The coordinator refuses the new epoch if another member has taken the id. If it has forgotten the id it cannot
    * know that, and returns a new producer. Then the group is asked instead.
@@ -176,7 +190,7 @@ export class TransactionalProducer {
     return { rank: startedAt, giveUp };
   }
 
-  get #fields(): Producer & { readonly transactionalId: string } {
+  get fields(): Producer & { readonly transactionalId: string } {
     return { ...this.#epoch.producer, transactionalId: this.#options.transactionalId };
   }
 
@@ -187,7 +201,7 @@ export class TransactionalProducer {
     );
   }
 
-  async #addPartitions(outputs: readonly OutgoingRecord[]): Promise<void> {
+  async #addPartitions(outputs: readonly TopicPartition[]): Promise<void> {
     const topics = [...Map.groupBy(outputs, (entry) => entry.topic)].map(([topic, records]) => ({
       topic,
       partitions: [...new Set(records.map(({ partition }) => partition))],
@@ -196,7 +210,7 @@ export class TransactionalProducer {
       for (const partition of partitions) await this.#cluster.leader(topic, partition);
     }
     await this.#callCoordinator(async (coordinator) => {
-      const { errors } = await coordinator.call('AddPartitionsToTxn', { ...this.#fields, topics });
+      const { errors } = await coordinator.call('AddPartitionsToTxn', { ...this.fields, topics });
       const codes = errors.flatMap((entry) => entry.partitionErrors).map(({ errorCode }) => errorCode);
       for (const code of codes) if (code !== NOT_ATTEMPTED) expectOk(code);
       for (const code of codes) expectOk(code);
@@ -205,7 +219,7 @@ export class TransactionalProducer {
 
   #addOffsets(groupId: string): Promise<void> {
     return this.#callCoordinator(async (coordinator) => {
-      expectOk((await coordinator.call('AddOffsetsToTxn', { ...this.#fields, groupId })).errorCode);
+      expectOk((await coordinator.call('AddOffsetsToTxn', { ...this.fields, groupId })).errorCode);
     });
   }
 
@@ -230,7 +244,7 @@ export class TransactionalProducer {
   async #sendOffset({ group, source, next }: Commit, metadata: string | null): Promise<void> {
     const { timeoutMs, signal, transactionalId } = this.#options;
     const partitions = [{ partition: source.partition, offset: String(next), metadata }];
-    const fields = { ...this.#fields, groupId: group, topics: [{ topic: source.topic, partitions }] };
+    const fields = { ...this.fields, groupId: group, topics: [{ topic: source.topic, partitions }] };
     await retry({ timeoutMs, signal, shouldRetry: isSafeToRetry }, () =>
       this.#cluster.withGroupCoordinator(group, async (node) => {
         const coordinator = await this.#cluster.connection(node, purpose(transactionalId));
@@ -242,7 +256,7 @@ export class TransactionalProducer {
 
   #endTransaction(transactionResult: boolean): Promise<void> {
     return this.#callCoordinator(async (coordinator) => {
-      expectOk((await coordinator.call('EndTxn', { ...this.#fields, transactionResult })).errorCode);
+      expectOk((await coordinator.call('EndTxn', { ...this.fields, transactionResult })).errorCode);
       this.#isInTransaction = false;
     });
   }

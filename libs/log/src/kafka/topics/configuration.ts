@@ -16,6 +16,8 @@ export const MIN_IN_SYNC = 'min.insync.replicas';
 const UNCLEAN_ELECTIONS = 'unclean.leader.election.enable';
 export const TIMESTAMP_TYPE = 'message.timestamp.type';
 export const APPEND_TIME = 'LogAppendTime';
+/** The settings that `TopicSettings.limits` may have. */
+export const LIMIT_SETTINGS: readonly string[] = [RETENTION_TIME, RETENTION_SIZE, 'segment.bytes', 'segment.ms'];
 
 /** Translates topic settings to Kafka configuration entries. */
 export function topicConfiguration(settings: TopicSettings): Readonly<Record<string, string>> {
@@ -30,6 +32,7 @@ export function topicConfiguration(settings: TopicSettings): Readonly<Record<str
     ...(replicationFactor >= 3 ? { [MIN_IN_SYNC]: '2' } : {}),
     ...(policy === 'compact' ? COMPACTED : retention(settings)),
     ...(maxCompactionLagMs === undefined ? {} : { 'max.compaction.lag.ms': String(maxCompactionLagMs) }),
+    ...settings.limits,
   };
 }
 

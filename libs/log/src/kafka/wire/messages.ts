@@ -60,7 +60,7 @@ export interface Exchanges {
     readonly response: {
       readonly groups: readonly {
         readonly errorCode: number;
-        readonly members: readonly { readonly clientHost: string; readonly memberMetadata: Buffer | null }[];
+        readonly members: readonly { readonly memberMetadata: Buffer | null }[];
       }[];
     };
   };
@@ -126,6 +126,14 @@ export interface Exchanges {
         readonly errorMessage: string | null;
       }[];
     };
+  };
+  readonly DeleteTopics: {
+    readonly fields: { readonly topics: readonly string[]; readonly timeout: number };
+    readonly response: { readonly topicErrors: readonly { readonly errorCode: number }[] };
+  };
+  readonly DeleteGroups: {
+    readonly fields: readonly string[];
+    readonly response: { readonly results: readonly { readonly errorCode: number }[] };
   };
   readonly DescribeConfigs: {
     readonly fields: { readonly resources: readonly { readonly type: number; readonly name: string }[] };

@@ -40,19 +40,25 @@ const NO_AUTHORIZED_OPERATIONS = Buffer.from([0, 0]);
 /** Asks for the brokers and for these topics. An empty list asks for the brokers alone. */
 export async function fetchMetadata(
   broker: Pick<BrokerConnection, 'version' | 'send'>,
-  topics: readonly string[],
+  topics: readonly string[] | 'all',
 ): Promise<Metadata> {
   const newest = broker.version('Metadata', WITH_IDS);
   const version = newest === WITH_IDS ? newest : Math.min(newest, WITH_EPOCHS);
   const isFlexible = version === WITH_IDS;
-  const body = isFlexible ? flexibleRequest(topics) : [int32(topics.length), ...topics.map(text), NO_AUTO_CREATION];
+  const body = isFlexible ? flexibleRequest(topics) : plainRequest(topics);
   const reader = new MetadataReader(await broker.send({ name: 'Metadata', version, body, isFlexible }), version);
   return reader.read();
 }
 
-function flexibleRequest(topics: readonly string[]): readonly Buffer[] {
-  const entries = topics.flatMap((name) => [NO_ID, compactText(name), NO_TAGS]);
-  return [NO_TAGS, uvarint(topics.length + 1), ...entries, NO_AUTO_CREATION, NO_AUTHORIZED_OPERATIONS, NO_TAGS];
+/** A null array stands for all topics. */
+function plainRequest(topics: readonly string[] | 'all'): readonly Buffer[] {
+  return [...(topics === 'all' ? [int32(-1)] : [int32(topics.length), ...topics.map(text)]), NO_AUTO_CREATION];
+}
+
+function flexibleRequest(topics: readonly string[] | 'all'): readonly Buffer[] {
+  const entryOf = (name: string): readonly Buffer[] => [NO_ID, compactText(name), NO_TAGS];
+  const array = topics === 'all' ? [uvarint(0)] : [uvarint(topics.length + 1), ...topics.flatMap(entryOf)];
+  return [NO_TAGS, ...array, NO_AUTO_CREATION, NO_AUTHORIZED_OPERATIONS, NO_TAGS];
 }
 
 class MetadataReader {
