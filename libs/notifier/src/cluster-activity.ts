@@ -1,6 +1,6 @@
 import type { LogRecord } from '@tandem/log';
 import { vouchedAtMs } from '@tandem/prometheus/series';
-import { clusterIdOf, clusterRecord, HEADER, readHeader, senderRecord } from '@tandem/records';
+import { agentRecord, clusterIdOf, clusterRecord, HEADER } from '@tandem/records';
 
 /** When a cluster last sent, as far as dedup has stored it. */
 export interface Activity {
@@ -27,22 +27,17 @@ export class ClusterActivity {
 
   add(record: LogRecord, partition: number): void {
     const key = `${partition}/${latin1.decode(record.key ?? new Uint8Array())}`;
-    if (HEADER.agent in record.headers) this.#addAgent(key, record);
+    if (agentRecord.is(record.headers)) this.#addAgent(key, record);
     if (record.headers[HEADER.kind] !== undefined) return;
     this.#byId = undefined;
     const decoded = record.value === null ? undefined : clusterRecord.decode(record);
-    const ownMs = readHeader(record.headers, 'ownHeardAtMs');
-    // Epoch 0 marks a forgotten cluster. One that has only guests has no sender that could be missed.
-    if (decoded?.ok !== true || decoded.value.epoch === 0 || ownMs === 0) {
+    if (decoded?.ok !== true || !decoded.value.hasSenders) {
       this.#forget(key, record.timestampMs);
       return;
     }
-    const { tenant, cluster, heardAtMs, receivedAtMs, replicas } = decoded.value;
-    const lastMs =
-      ownMs ?? Math.max(heardAtMs ?? receivedAtMs ?? 0, ...replicas.map(({ lastRecordMs }) => lastRecordMs));
-    const unheardMs = readHeader(record.headers, 'unheardMs');
-    const aliveAtMs = vouchedAtMs(lastMs === 0 ? record.timestampMs : lastMs, readHeader(record.headers, 'upAtMs'));
-    this.#byKey.set(key, { tenant, cluster, heardAtMs: aliveAtMs, unheardMs });
+    const { tenant, cluster, heardAtMs, own, upAtMs, unheardMs } = decoded.value;
+    const aliveAtMs = vouchedAtMs(own?.heardAtMs ?? heardAtMs, upAtMs ?? undefined);
+    this.#byKey.set(key, { tenant, cluster, heardAtMs: aliveAtMs, unheardMs: unheardMs ?? undefined });
   }
 
   /** The silent clusters that are no longer expected, by their id. Each counts as last heard when dedup said so. */
@@ -59,16 +54,16 @@ export class ClusterActivity {
   }
 
   #addAgent(key: string, record: LogRecord): void {
-    const decoded = senderRecord.decode(record);
+    const decoded = agentRecord.decode(record);
     if (!decoded.ok) return;
     const { tenant, cluster, heardAtMs } = decoded.value;
-    const unheardMs = readHeader(record.headers, 'unheardMs');
+    const unheardMs = decoded.value.unheardMs ?? undefined;
     this.#byId = undefined;
     const last = this.#byKey.get(key);
     // Dedup stores a retired agent once more, without its silence, before it deletes the record.
     if (last?.unheardMs !== undefined && unheardMs === undefined && heardAtMs === last.heardAtMs)
       this.#forget(key, record.timestampMs);
-    else this.#byKey.set(key, { tenant, cluster: cluster ?? '', heardAtMs, unheardMs, isAgent: true });
+    else this.#byKey.set(key, { tenant, cluster, heardAtMs, unheardMs, isAgent: true });
   }
 
   /**

@@ -25,6 +25,7 @@ export {
   rejectRetriedRecord,
   replayRecord,
   rollupProgressRecord,
+  agentRecord,
   senderRecord,
   activeSettingsRecord,
   settingsRecord,
@@ -53,6 +54,7 @@ export type {
   NotificationEntry,
   Reject,
   Replay,
+  Agent,
   Sender,
   Settings,
   SettingsInForce,
@@ -133,7 +135,7 @@ export {
   encodeWatermark,
   isWatermark,
   watermarkOf,
-  withPastWatermark,
+  withoutWatermark,
 } from './headers/watermark.ts';
 export {
   AGGREGATES_KIND,

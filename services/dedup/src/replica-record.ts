@@ -41,25 +41,18 @@ export function tableKeyOf(key: Uint8Array | null): string {
 }
 
 /**
- * Converts a record's headers and size into an election input. Returns `undefined` for a non-HA record, and for
+ * Converts a record's headers into an election input. Returns `undefined` for a non-HA record, and for
  * future samples.
  *
  * @param timestampMs the partition's clock at the record, Unix ms
- * @param valueBytes the size of its value, if it has been read without that
  */
-export function judgedRecord(
-  { value }: Pick<LogRecord, 'value'>,
-  headers: SamplesHeaders,
-  timestampMs: number,
-  valueBytes = value?.length ?? 0,
-): JudgedRecord | undefined {
+export function judgedRecord(headers: SamplesHeaders, timestampMs: number): JudgedRecord | undefined {
   const { tenant, pair, span, samples, upSamples = 0, downSamples = 0 } = headers;
   if (pair === undefined || headers.isFuture === true || !isElectable(pair.replica)) return undefined;
   const clusterId = clusterIdOf(tenant, pair.cluster);
-  const sizeBytes = headers.snappyBytes ?? valueBytes;
   const sent = { replica: pair.replica, isResumed: headers.resumed === true };
   const origin = { isGuest: pair.isGuest === true, isLabel: headers.isLabel === true, targets: headers.targets };
-  return { tenant, clusterId, timestampMs, samples, sizeBytes, upSamples, downSamples, ...sent, ...origin, ...span };
+  return { tenant, clusterId, timestampMs, samples, upSamples, downSamples, ...sent, ...origin, ...span };
 }
 
 /**
@@ -68,19 +61,18 @@ export function judgedRecord(
  * @param timestampMs the partition's clock at the heartbeat, Unix ms
  */
 export function judgedHeartbeat(
-  { value, headers }: Pick<LogRecord, 'value' | 'headers'>,
+  { headers }: Pick<LogRecord, 'headers'>,
   heartbeat: Heartbeat,
   timestampMs: number,
 ): JudgedRecord {
   const { tenant, replica, samples, upSamples, downSamples, minTimestampMs, maxTimestampMs } = heartbeat;
   const clusterId = clusterIdOf(tenant, heartbeat.cluster);
-  const sizeBytes = value?.length ?? 0;
   const span = minTimestampMs === null || maxTimestampMs === null ? {} : { minTimestampMs, maxTimestampMs };
   const isGuest = readHeader(headers, 'guest') === true;
   const isLabel = readHeader(headers, 'isLabel') === true;
   // An operator has named a spread cluster, so it has senders of its own. They get a target that no guest has.
   const origin = { isGuest, isLabel, targets: isGuest ? undefined : `0,${samples.toString(36)}` };
-  return { tenant, clusterId, replica, timestampMs, ...span, ...origin, samples, sizeBytes, upSamples, downSamples };
+  return { tenant, clusterId, replica, timestampMs, ...span, ...origin, samples, upSamples, downSamples };
 }
 
 /** Returns what a record says of its sender's delay. Old stale markers say nothing, because Prometheus backdates some. */

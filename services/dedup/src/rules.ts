@@ -1,4 +1,5 @@
 // The pure rules that other packages import as `@tandem/dedup/election`, without loading the service.
+export { decodeLife, encodeLife } from './election/stored-lives.ts';
 export { silentAfterMs } from './election/cluster-silences.ts';
 export { isElectable } from './election/cluster-state.ts';
 export { type Election, type OperatorCommand } from './election/decide.ts';
@@ -6,6 +7,7 @@ export { ElectionTable, type JudgedRecord } from './election/election-table.ts';
 export { aliveAtMs } from './election/guests.ts';
 export { EVALUATION_INTERVAL_MS } from './election/observe-record.ts';
 export { settingsResolver } from './election/overrides.ts';
+export { expectedPauseMs } from './election/pauses.ts';
 export { ReplicaLife } from './election/replica-life.ts';
 export { scoresOf, type ReplicaScore } from './election/score.ts';
 export {

@@ -1,10 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { decodeDedupedHeaders, decodeSamplesHeaders, electionRecord, HEADER, rejectRecord } from '@tandem/records';
+import { decodeDedupedHeaders, electionRecord, HEADER, rejectRecord } from '@tandem/records';
 import { compress, compressAs, decompress, encode, encodingOf } from '@tandem/remote-write';
 import { createMetrics, type LogFields, type Logger, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { DedupService, DedupSettings } from '../src/index.ts';
-import { judgedRecord } from '../src/replica-record.ts';
 import {
   bodiesOf,
   createInstance,
@@ -313,16 +312,7 @@ describe.each(['1.0', '2.0'] as const)('compact records of %s', (protocol) => {
   };
   const asCompact = (record: TestRecord): TestRecord => ({
     ...withValue(record, compressAs('compact', bytesOf(record))),
-    headers: { ...record.headers, protocol: `${protocol}+compact`, 'snappy-bytes': `${record.value?.length}` },
-  });
-
-  test('look like the snappy record of the same request to the election, which notices resent ones', () => {
-    const judged = (record: TestRecord): unknown => {
-      const decoded = decodeSamplesHeaders(record.headers);
-      return decoded.ok && judgedRecord(record, decoded.headers, T0);
-    };
-    const record = recordOf(request('a', 0, { protocol }));
-    expect(judged(asCompact(record))).toEqual({ ...(judged(record) as object), sizeBytes: record.value?.length });
+    headers: { ...record.headers, protocol: `${protocol}+compact` },
   });
 
   test('give the same output and elections as snappy ones, and stay compact', async () => {

@@ -1,6 +1,10 @@
+import { encodeLife, ReplicaLife } from '@tandem/dedup/election';
 import { type OutgoingRecord, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import {
+  type Agent,
+  agentKey,
+  agentRecord,
   type Cluster,
   clusterKey,
   clusterRecord,
@@ -39,10 +43,21 @@ const CLUSTER = {
 /** Builds a `clusters` record. By default, replica a of t/prod was elected at T0 and seen a second later. */
 export function clusterOutput(over: Partial<Cluster> = {}, partition = 0): OutgoingRecord {
   // Fields with a schema default can be omitted.
-  const fields: object = { ...CLUSTER, ...over };
+  const fields: object = { ...CLUSTER, heardAtMs: over.receivedAtMs ?? CLUSTER.receivedAtMs, ...over };
   const value = fields as Cluster;
   const key = clusterKey(value.tenant, value.cluster);
   return { topic: TOPICS.clusters, partition, key, ...clusterRecord.encode(value) };
+}
+
+/** Returns a replica as `clusters` has it. Its newest sample is as old as its last record. */
+export function storedReplica(
+  replica: string,
+  lastRecordMs: number,
+  over: Partial<ReplicaLife> = {},
+): Cluster['replicas'][number] {
+  const life = new ReplicaLife(replica);
+  life.begin(lastRecordMs, 0);
+  return encodeLife(Object.assign(life, { highMs: lastRecordMs }, over));
 }
 
 const SHARD = {
@@ -53,13 +68,9 @@ const SHARD = {
   replica: 'a',
   sourceOffset: 7,
   waitingFromOffset: null,
-  doubtFromOffset: null,
-  doubtUntilMs: null,
-  seams: [],
   atMs: T0,
-  fills: [],
-  watch: null,
-  steps: [],
+  behindMs: null,
+  merge: null,
 };
 
 /** Builds a shard's `clusters` record. By default, shard 0 of t/prod follows replica a. */
@@ -67,6 +78,13 @@ export function shardOutput(over: Partial<Shard> = {}, partition = 0): OutgoingR
   const value: Shard = { ...SHARD, ...over };
   const key = shardKey(value.tenant, value.cluster, value.shard);
   return { topic: TOPICS.clusters, partition, key, ...shardRecord.encode(value) };
+}
+
+/** Builds the `clusters` record of a single agent of tenant t, which has been sending since T0. */
+export function agentOutput(cluster: string, over: Partial<Agent> = {}): OutgoingRecord {
+  const sending = { standing: 'sending', sinceMs: T0, heardAtMs: T0, pausesMs: [], upAtMs: null, unheardMs: null };
+  const record = agentRecord.encode({ tenant: 't', cluster, ...sending, ...over });
+  return { topic: TOPICS.clusters, partition: 0, key: agentKey('t', cluster), ...record };
 }
 
 const ELECTION = {

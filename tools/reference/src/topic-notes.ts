@@ -58,7 +58,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
       record('', CLUSTER, 'cluster', 'The current state of a cluster’s election'),
       record('shard', 'tenant/cluster/shard', 'shard', 'The state of a spread cluster’s shard'),
       record('sender', 'tenant//sender/cluster/replica', 'sender', 'A sender that lacks the cluster or replica label'),
-      record('sender', 'tenant//agent/cluster', 'sender', 'A single agent, whose clock is in the headers'),
+      record('agent', 'tenant//agent/cluster', 'agent', 'The state of a single agent'),
       record('settings', '//settings; //settings/heartbeats', 'settings-in-force', 'The partition’s active settings'),
       record(
         'forgotten',

@@ -88,6 +88,9 @@ export const replayRecord = new KindRecord<schemas.Replay>('replay', schemas.REP
 /** Senders that lack an HA label. Ingest reports them in `samples`, and dedup tracks them in `clusters`. */
 export const senderRecord = new KindRecord<schemas.Sender>('sender', schemas.SENDER);
 
+/** Single agents, in `clusters`. */
+export const agentRecord = new KindRecord<schemas.Agent>('agent', schemas.AGENT);
+
 /** The highest epoch of all forgotten clusters, in `clusters`. */
 export const forgottenRecord = new KindRecord<schemas.Forgotten>('forgotten', schemas.FORGOTTEN);
 

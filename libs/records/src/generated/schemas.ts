@@ -15,6 +15,30 @@ import {
   string,
 } from '../shapes.ts';
 
+/**
+ * The senders of a cluster that have no replica label. Topic clusters (compacted, header kind: agent), key
+ * tenant//agent/cluster, in the partition of the cluster's key.
+ */
+export interface Agent extends TypeOf<typeof AGENT> {}
+export const AGENT = stored('Agent', '434c3e48dcef42a7', {
+  /** Tenant of the cluster. */
+  tenant: string,
+  /** Value of the cluster label. */
+  cluster: string,
+  /** sending, leaving (its last request had only stale markers), ended or retired. */
+  standing: string,
+  /** Log time of its first request, Unix ms. */
+  sinceMs: long,
+  /** Log time of its newest request, Unix ms. */
+  heardAtMs: long,
+  /** Longest pause between its requests in each recent window, newest last, ms. */
+  pausesMs: array(long).withDefault([]),
+  /** Log time of its last up, Unix ms, or null if it has sent none. */
+  upAtMs: nullable(long).withDefault(null),
+  /** For how long it has sent nothing while Tandem could receive, ms, or null unless it is silent. */
+  unheardMs: nullable(long).withDefault(null),
+});
+
 /** The versions of a target's entries. It is a record of aggregate-forms (header kind: entries). */
 export interface AggregateEntries extends TypeOf<typeof AGGREGATE_ENTRIES> {}
 export const AGGREGATE_ENTRIES = stored('AggregateEntries', '37297444db025e4a', {
@@ -337,12 +361,12 @@ export const BARRIER = stored('Barrier', '6980ff5fc0e4cfb8', {
 
 /** A cluster's current election state. Topic clusters (compacted), key tenant/cluster. */
 export interface Cluster extends TypeOf<typeof CLUSTER> {}
-export const CLUSTER = stored('Cluster', '471402f5743fc261', {
+export const CLUSTER = stored('Cluster', 'f4c263a2389b2a4d', {
   /** Tenant of the cluster. */
   tenant: string,
   /** Value of the cluster label. */
   cluster: string,
-  /** Number of the latest election. 0 means that the cluster is forgotten, apart from reads still in progress. */
+  /** Number of the latest election. */
   epoch: long,
   /** The elected replica, or null if the cluster is vacant (it fell silent). */
   replica: nullable(string),
@@ -354,55 +378,12 @@ export const CLUSTER = stored('Cluster', '471402f5743fc261', {
   fromTimestampMs: nullable(long),
   /** Offset of the samples record that caused this write. Later records may have been processed since. */
   sourceOffset: long,
-  /** Log time of the newest record from any replica while one was elected, Unix ms, or null if unknown. */
-  heardAtMs: nullable(long).withDefault(null),
+  /** Log time of the newest record from any replica while one was elected, Unix ms. */
+  heardAtMs: long,
   /** Time the elected replica had been silent while others were sending, ms. */
   silentMs: long.withDefault(0),
   /** Whether an operator has pinned the replica. */
   pinned: boolean.withDefault(false),
-  /** Open seams, oldest first. The partition's next owner rereads their records. */
-  seams: array(
-    record('Seam', {
-      epoch: long,
-      replica: string,
-      offset: long,
-      electedAtMs: long,
-      forerunnerHeardAtMs: nullable(long),
-      forerunnerHighMs: nullable(long).withDefault(null),
-    }),
-  ).withDefault([]),
-  /** Steps of open fills, oldest first. The partition's next owner replays them. */
-  fills: array(
-    record('FillStep', {
-      kind: string,
-      offset: long,
-      atMs: long,
-      epoch: long,
-      elected: string,
-      standby: string,
-      targets: array(string),
-    }),
-  ).withDefault([]),
-  /** Down targets per replica, or null if they are not tracked. */
-  watch: nullable(
-    record('TargetWatch', {
-      spentUntilMs: nullable(long),
-      replicas: array(
-        record('WatchedReplica', {
-          replica: string,
-          heardAtMs: long,
-          highTimestampMs: nullable(long),
-          down: array(
-            record('DownTarget', {
-              target: string,
-              atMs: long,
-              intervalMs: nullable(long),
-            }),
-          ),
-        }),
-      ),
-    }),
-  ).withDefault(null),
   /** Total time during which any replica was sending, ms. */
   activeMs: long.withDefault(0),
   /** Log time of the newest election by score or by an operator, Unix ms, or null if there was none. */
@@ -424,13 +405,24 @@ export const CLUSTER = stored('Cluster', '471402f5743fc261', {
         openSamples: long,
         upSamples: double,
         downSamples: double,
-        gapsMs: array(long),
-        openGapMs: long,
-        stepsMs: array(long).withDefault([]),
-        openStepMs: long.withDefault(0),
-        heardActiveMs: long,
-        digests: array(int),
+        pausesMs: array(long),
         better: int,
+      }),
+      signs: record('SignsOfLife', {
+        firstMs: long,
+        lastMs: long,
+        samples: double,
+        lifeShortfall: double,
+        healthShortfall: double,
+        signMs: long,
+        signActiveMs: long,
+        gapMs: long,
+        earlierGapMs: long,
+        pauseMs: long,
+        resumedMs: long,
+        hasTargets: boolean,
+        isLapsed: boolean,
+        missedScrapes: double,
       }),
     }),
   ).withDefault([]),
@@ -442,8 +434,35 @@ export const CLUSTER = stored('Cluster', '471402f5743fc261', {
       replica: string,
       verdict: string,
       aheadMs: double,
+      lostTargets: int.withDefault(0),
     }),
   ).withDefault([]),
+  /** For how long it has sent nothing while Tandem could receive, ms, or null unless it is silent. */
+  unheardMs: nullable(long).withDefault(null),
+  /** How far its samples are complete, Unix ms, or null unless it is behind. */
+  behindMs: nullable(long).withDefault(null),
+  /** False for a name that nobody misses: it is only a label, or its senders are gone. */
+  hasSenders: boolean.withDefault(true),
+  /** Null unless it has had guests. */
+  own: nullable(
+    record('OwnSenders', {
+      heardAtMs: long,
+      pausesMs: array(long),
+    }),
+  ).withDefault(null),
+  /** Log time of its last up, Unix ms, or null if it has sent none. */
+  upAtMs: nullable(long).withDefault(null),
+  /** Key of a target of its newest record, as long as it has sent no up. */
+  lastTarget: nullable(long).withDefault(null),
+  /** Null for a spread cluster, whose shards have their own. */
+  merge: nullable(
+    record('ClusterMerge', {
+      historyMs: nullable(long),
+      electedAtMs: nullable(long),
+      silentAtMs: nullable(long).withDefault(null),
+      returnedAtMs: nullable(long).withDefault(null),
+    }),
+  ).withDefault(null),
 });
 
 /**
@@ -1039,7 +1058,7 @@ export const SETTINGS = stored('Settings', '7265f12263d2f7c8', {
  * tenant/cluster/shard.
  */
 export interface Shard extends TypeOf<typeof SHARD> {}
-export const SHARD = stored('Shard', '1d71f79fa8881769', {
+export const SHARD = stored('Shard', 'fdee525518c8cc1f', {
   /** Tenant of the cluster. */
   tenant: string,
   /** Value of the cluster label. */
@@ -1054,66 +1073,19 @@ export const SHARD = stored('Shard', '1d71f79fa8881769', {
   waitingFromOffset: nullable(long),
   /** Offset of the samples record this was written for. */
   sourceOffset: long,
-  /** Open seams, oldest first. The partition's next owner rereads their records. */
-  seams: array(
-    record('ShardSeam', {
-      epoch: long,
-      replica: string,
-      offset: long,
-      electedAtMs: long,
-      forerunnerHeardAtMs: nullable(long),
-      forerunnerHighMs: nullable(long),
-      fromOffset: nullable(long),
-    }),
-  ),
-  /** The partition's clock at the time of writing, Unix ms, or null if the writer predates fills. */
-  atMs: nullable(long).withDefault(null),
-  /** Steps of open fills, oldest first. The partition's next owner replays them. */
-  fills: array(
-    record('ShardFillStep', {
-      kind: string,
-      offset: long,
-      atMs: long,
-      epoch: long,
-      elected: string,
-      standby: string,
-      targets: array(string),
-    }),
-  ).withDefault([]),
-  /** Down targets per replica, or null if they are not tracked. */
-  watch: nullable(
-    record('ShardTargetWatch', {
-      spentUntilMs: nullable(long),
-      replicas: array(
-        record('ShardWatchedReplica', {
-          replica: string,
-          heardAtMs: long,
-          highTimestampMs: nullable(long),
-          down: array(
-            record('ShardDownTarget', {
-              target: string,
-              atMs: long,
-              intervalMs: nullable(long),
-            }),
-          ),
-        }),
-      ),
+  /** The partition's clock at the time of writing, Unix ms, or null if a change of layout wrote it. */
+  atMs: nullable(long),
+  /** How far its samples are complete, Unix ms, or null unless it is behind. */
+  behindMs: nullable(long).withDefault(null),
+  /** Null until dedup has stored the shard. */
+  merge: nullable(
+    record('ShardMerge', {
+      historyMs: nullable(long),
+      electedAtMs: nullable(long),
+      silentAtMs: nullable(long).withDefault(null),
+      returnedAtMs: nullable(long).withDefault(null),
     }),
   ).withDefault(null),
-  /** First samples record that waits because its replica has lost scrapes, or null if none does. */
-  doubtFromOffset: nullable(long).withDefault(null),
-  /** Log time at which that wait ends, Unix ms, or null if nothing is waiting. */
-  doubtUntilMs: nullable(long).withDefault(null),
-  /** The replicas seen, used to detect gaps in their samples. */
-  steps: array(
-    record('ReplicaSteps', {
-      replica: string,
-      heardAtMs: long,
-      highTimestampMs: nullable(long),
-      stepsMs: array(long),
-      openStepMs: long,
-    }),
-  ).withDefault([]),
 });
 
 /** A silence. Topic silences (compacted), key alerts cluster/id. */

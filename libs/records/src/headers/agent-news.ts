@@ -2,8 +2,6 @@
 export const AGENT_NEWS = {
   up: 'The request has an `up` with its cluster label, or the URL or `dedup.names` calls it a cluster.',
   leaving: 'The request has nothing but stale markers.',
-  shared: 'An earlier release took the label for that of some targets. It is ignored.',
-  removed: 'An earlier release took its job for removed. It is ignored.',
   ended: 'It has no clock any more.',
   retired: 'An operator has retired it.',
 } as const;

@@ -39,10 +39,9 @@ export function watermarkOf(headers: RecordHeaders): number | undefined {
 }
 
 /**
- * Demotes the watermark of a record that a partition inherited through repartitioning. The parent's watermark does not
+ * Removes the watermark of a record that a partition inherited through repartitioning. The parent's watermark does not
  * show which evaluations the new partition has emitted parts for.
  */
-export function withPastWatermark(headers: RecordHeaders): RecordHeaders {
-  const { [HEADER.watermarkMs]: watermark, ...others } = headers;
-  return watermark === undefined ? headers : { ...others, [HEADER.pastWatermarkMs]: watermark };
+export function withoutWatermark({ [HEADER.watermarkMs]: _watermark, ...others }: RecordHeaders): RecordHeaders {
+  return others;
 }

@@ -27,12 +27,16 @@ const VACANT: Cluster = {
   receivedAtMs: null,
   fromTimestampMs: null,
   sourceOffset: 4711,
-  heardAtMs: null,
+  heardAtMs: 0,
   silentMs: 0,
   pinned: false,
-  seams: [],
-  fills: [],
-  watch: null,
+  unheardMs: null,
+  behindMs: null,
+  hasSenders: true,
+  own: null,
+  upAtMs: null,
+  lastTarget: null,
+  merge: null,
   verdicts: [],
   shards: 1,
   activeMs: 0,
@@ -54,21 +58,31 @@ const REPLICA: Cluster['replicas'][number] = {
     openSamples: 7,
     upSamples: 0.1 + 0.2,
     downSamples: 0,
-    gapsMs: [14_000, 16_000],
-    openGapMs: 0,
-    stepsMs: [15_000, 15_001],
-    openStepMs: 14_999,
-    heardActiveMs: 90_000,
-    digests: [-2_147_483_648, 5],
+    pausesMs: [14_000, 16_000],
     better: 3,
+  },
+  signs: {
+    firstMs: 1_700_000_000_000,
+    lastMs: 1_700_000_030_000,
+    samples: 0.1 + 0.7,
+    lifeShortfall: 0,
+    healthShortfall: 1 / 7,
+    signMs: 1_700_000_030_000,
+    signActiveMs: 90_000,
+    gapMs: 15_000,
+    earlierGapMs: 0,
+    pauseMs: 15_000,
+    resumedMs: 1_700_000_030_000,
+    hasTargets: false,
+    isLapsed: false,
+    missedScrapes: -2.5,
   },
 };
 
 describe('Avro records', () => {
   test('round-trip', () => {
     expect(electionRecord.decode(electionRecord.encode(ELECTION))).toEqual({ ok: true, value: ELECTION });
-    const seam = { epoch: 2, replica: 'b', offset: 4711, electedAtMs: 1, forerunnerHeardAtMs: 0, forerunnerHighMs: -5 };
-    const open: Cluster = { ...VACANT, replica: 'b', seams: [seam, { ...seam, epoch: 3 }], replicas: [REPLICA] };
+    const open: Cluster = { ...VACANT, replica: 'b', replicas: [REPLICA] };
     expect(clusterRecord.decode(clusterRecord.encode(open))).toEqual({ ok: true, value: open });
     expect(clusterRecord.decode(clusterRecord.encode(VACANT))).toEqual({ ok: true, value: VACANT });
   });
@@ -80,7 +94,7 @@ describe('Avro records', () => {
       Buffer.from('anonymous'),
       Buffer.from([8]),
       Buffer.from('eu-1'),
-      Buffer.from([4, 0, 0, 0, 0, 0xce, 0x49, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0]),
+      Buffer.from([4, 0, 0, 0, 0, 0xce, 0x49, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 1, 0, 0, 0, 0]),
     ]);
     expect(Buffer.from(value).subarray(0, 2).toString('hex')).toBe('c301');
     expect(Buffer.from(value).subarray(10).toString('hex')).toBe(body.toString('hex'));

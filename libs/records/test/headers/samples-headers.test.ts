@@ -70,7 +70,7 @@ describe('headers of samples', () => {
   });
 
   test('a compact value is named in the protocol', () => {
-    const headers = { ...HEADERS, protocol: '2.0', encoding: 'compact', snappyBytes: 900 } as const;
+    const headers = { ...HEADERS, protocol: '2.0', encoding: 'compact' } as const;
     const encoded = encodeSamplesHeaders(headers);
     expect([encoded['protocol'], bodyProtocolOf(encoded)]).toEqual(['2.0+compact', '2.0']);
     expect(decodeSamplesHeaders(encoded)).toEqual({ ok: true, headers });

@@ -1,26 +1,16 @@
 import type { LeaseClaim } from '@tandem/leases';
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
-import {
-  type Barrier,
-  type Cluster,
-  clusterIdOf,
-  clusterKey,
-  clusterRecord,
-  HEADER,
-  headersOf,
-  readHeader,
-} from '@tandem/records';
+import { type Barrier, type Cluster, clusterIdOf, clusterKey, clusterRecord } from '@tandem/records';
 
-import type { ClusterState, ElectedState } from '../election/cluster-state.ts';
+import { type ClusterState, type ElectedState, hostingOf } from '../election/cluster-state.ts';
 import type { Election } from '../election/decide.ts';
-import type { Replicas } from '../election/replicas.ts';
+import { Replicas } from '../election/replicas.ts';
+import { decodeLife, encodeLife } from '../election/stored-lives.ts';
 import { decodeMerge, encodeMerge, type StoredMerge } from '../merge/stored-merge.ts';
 import type { StreamState } from '../merge/stream.ts';
 import type { ClusterName, SourcePosition } from '../replica-record.ts';
 import type { SenderReport } from '../senders/sender-watch.ts';
 import type { ShardName } from '../spread/shard-records.ts';
-import { decodeHosting, encodeHosting } from './stored-hosting.ts';
-import { decodeLives, encodeLives } from './stored-lives.ts';
 
 /** A cluster as read from the `clusters` topic. */
 export interface StoredCluster extends ClusterName {
@@ -68,33 +58,25 @@ export function clusterOutput(
   { tenant, cluster, state, merge, shards = 1, failoverTimeoutMs, verdicts, behindMs, unheardMs }: WrittenCluster,
   source: SourcePosition,
 ): OutgoingRecord {
-  const merged = encodeMerge(merge);
-  const { replicas, signs } = encodeLives(state.replicas.slotted);
-  const { value, headers } = clusterRecord.encode({
+  const record = clusterRecord.encode({
     tenant,
     cluster,
     ...VACANT,
     ...state,
-    replicas,
+    replicas: state.replicas.slotted.map(encodeLife),
     failoverTimeoutMs,
     sourceOffset: source.offset,
-    ...merged.fields,
     shards,
-    verdicts,
+    verdicts: verdicts.map((report) => ({ lostTargets: 0, ...report })),
+    unheardMs: unheardMs ?? null,
+    behindMs: behindMs === undefined ? null : Math.floor(behindMs),
+    hasSenders: state.own !== null,
+    own: state.own ?? null,
+    upAtMs: state.upAtMs ?? null,
+    lastTarget: state.lastTarget ?? null,
+    merge: encodeMerge(merge),
   });
-  return {
-    topic,
-    partition: source.partition,
-    key: clusterKey(tenant, cluster),
-    value,
-    headers: {
-      ...headers,
-      ...(state.kind === 'elected' && { [HEADER.signsOfLife]: signs }),
-      ...merged.headers,
-      ...encodeHosting(state),
-      ...headersOf({ behindMs, unheardMs }),
-    },
-  };
+  return { topic, partition: source.partition, key: clusterKey(tenant, cluster), ...record };
 }
 
 const VACANT = {
@@ -111,24 +93,21 @@ const VACANT = {
 export function readCluster(record: Pick<LogRecord, 'value' | 'headers'>): StoredCluster | string {
   const decoded = clusterRecord.decode(record);
   if (!decoded.ok) return decoded.problem;
-  const { tenant, cluster, sourceOffset, shards, replicas } = decoded.value;
-  const known = replicas.map(({ replica, lastRecordMs, highTimestampMs }) => {
-    return { replica, heardAtMs: lastRecordMs, highTimestampMs };
-  });
-  const merge = decodeMerge(
-    decoded.value,
-    record.headers,
-    known,
-    decodeLives(replicas, record.headers[HEADER.signsOfLife]),
-  );
-  const state = { ...toClusterState(decoded.value, merge.replicas), ...decodeHosting(record.headers) };
-  return { tenant, cluster, sourceOffset, shards, merge, state, unheardMs: readHeader(record.headers, 'unheardMs') };
+  const { tenant, cluster, sourceOffset, shards, unheardMs } = decoded.value;
+  const state = toClusterState(decoded.value);
+  const merge = decodeMerge(decoded.value.merge, state.replicas);
+  return { tenant, cluster, sourceOffset, shards, merge, state, unheardMs: unheardMs ?? undefined };
 }
 
-function toClusterState(stored: Cluster, replicas: Replicas): ClusterState {
-  const { epoch, replica, fromTimestampMs, electedAtMs, receivedAtMs, silentMs, pinned, activeMs } = stored;
-  const heardAtMs = stored.heardAtMs ?? receivedAtMs ?? 0;
-  const known = { epoch, fromTimestampMs, heardAtMs, replicas };
+function toClusterState(stored: Cluster): ClusterState {
+  const { epoch, replica, fromTimestampMs, electedAtMs, receivedAtMs, heardAtMs, silentMs, pinned, activeMs } = stored;
+  const hosting = hostingOf({
+    own: stored.hasSenders ? (stored.own ?? undefined) : null,
+    lastTarget: stored.lastTarget ?? undefined,
+    upAtMs: stored.upAtMs ?? undefined,
+  });
+  const replicas = new Replicas(stored.replicas.map(decodeLife));
+  const known = { epoch, fromTimestampMs, heardAtMs, replicas, ...hosting };
   if (replica === null || electedAtMs === null || receivedAtMs === null) return { kind: 'vacant', ...known };
   const times = { electedAtMs, receivedAtMs, announcedAtMs: heardAtMs, handedOverAtMs: stored.handedOverAtMs };
   return { kind: 'elected', ...known, ...times, replica, silentMs, pinned, activeMs };

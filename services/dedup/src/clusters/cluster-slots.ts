@@ -1,16 +1,6 @@
 import { type LogRecord, partitionOf } from '@tandem/log';
 import { PartitionCursor } from '@tandem/log/follow';
-import {
-  clusterIdOf,
-  forgottenRecord,
-  isSettings,
-  reservationKey,
-  reservedClusterId,
-  senderRecord,
-  type SettingsScope,
-  shardRecord,
-  tenantKey,
-} from '@tandem/records';
+import { clusterIdOf, HEADER, reservationKey, reservedClusterId, type SettingsScope, tenantKey } from '@tandem/records';
 import type { Supervisor } from '@tandem/runtime/lifecycle';
 
 import type { InstanceContext } from '../context.ts';
@@ -39,8 +29,6 @@ interface Counted {
   readonly elected: Map<string, readonly string[]>;
 }
 
-/** The record kinds in `clusters` other than clusters and settings. */
-const OTHERS = [shardRecord, senderRecord, forgottenRecord];
 /** A reservation lasts this many rounds of counting, by which time the cluster itself is counted. */
 const RESERVED_ROUNDS = 4;
 const MIN_RESERVED_MS = 60_000;
@@ -150,7 +138,7 @@ export class ClusterSlots {
   }
 
   #apply(record: LogRecord, partition: number, elected: Counted['elected']): void {
-    if (isSettings(record.headers) || OTHERS.some((kind) => kind.is(record.headers))) return;
+    if (HEADER.kind in record.headers) return;
     const key = Buffer.from(record.key ?? []).toString();
     const reserved = reservedClusterId(key);
     if (reserved !== undefined) {

@@ -1,5 +1,6 @@
 import { type LogRecord, readToBarrier } from '@tandem/log';
 import {
+  agentRecord,
   clusterIdOf,
   forgottenRecord,
   forgottenScope,
@@ -14,8 +15,9 @@ import {
 import { type PartitionContext, skipUnreadable, sourceOf } from '../context.ts';
 import { vacate } from '../election/cluster-state.ts';
 import { Replicas } from '../election/replicas.ts';
+import { decodeMerge } from '../merge/stored-merge.ts';
 import { keyText } from '../replica-record.ts';
-import { agentIn, type StoredAgent } from '../senders/agent-records.ts';
+import { readAgent, type StoredAgent } from '../senders/agent-records.ts';
 import { type UnpairedSender, UnpairedSenders } from '../senders/unpaired-senders.ts';
 import type { StoredSettings } from '../settings/partition-settings.ts';
 import { decodeActiveSettings } from '../settings/settings-records.ts';
@@ -73,8 +75,7 @@ export async function readClusters(context: PartitionContext): Promise<StoredClu
     else if ('shard' in stored) shards.push(stored);
     else {
       const isSpread = shardsOf(stored.tenant, stored.cluster) > 1;
-      // An earlier version kept a forgotten cluster, with epoch 0, until it had read its seams.
-      if (isSpread !== (scope === 'heartbeats') || (!isSpread && stored.state.epoch === 0)) continue;
+      if (isSpread !== (scope === 'heartbeats')) continue;
       clusters.set(
         clusterIdOf(stored.tenant, stored.cluster),
         stored.shards > 1 === isSpread ? stored : vacated(stored),
@@ -87,21 +88,15 @@ export async function readClusters(context: PartitionContext): Promise<StoredClu
 /** Decodes the state that dedup has stored in one record of `clusters`. If it cannot, it returns the reason. */
 function readState(record: LogRecord): Stored | string {
   if (shardRecord.is(record.headers)) return readShard(record);
+  if (agentRecord.is(record.headers)) return readAgent(record);
   if (!senderRecord.is(record.headers)) return readCluster(record);
   const decoded = senderRecord.decode(record);
-  return decoded.ok ? (agentIn(record, decoded.value) ?? decoded.value) : decoded.problem;
+  return decoded.ok ? decoded.value : decoded.problem;
 }
 
 /** A cluster that was stored for the other topic becomes vacant and keeps only its epoch. */
 function vacated(stored: StoredCluster): StoredCluster {
   const replicas = new Replicas();
-  const merge = {
-    replicas,
-    electedFromMs: -Infinity,
-    electedAtMs: -Infinity,
-    plainUntilMs: -Infinity,
-    historyMs: Infinity,
-    fill: undefined,
-  };
+  const merge = decodeMerge(null, replicas);
   return { ...stored, shards: 1, merge, state: vacate({ ...stored.state, replicas }) };
 }

@@ -3,7 +3,7 @@ import { vouchedAtMs } from '@tandem/prometheus/series';
 import type { AgentNote } from '@tandem/records';
 
 import type { OwnSenders } from './cluster-state.ts';
-import { withPause } from './guests.ts';
+import { withPause } from './pauses.ts';
 
 /** `leaving` follows a request of nothing but stale markers. The last two last until all partitions have been told. */
 export type AgentPhase = 'sending' | 'leaving' | 'ended' | 'retired';
@@ -36,9 +36,8 @@ export function afterRequest(before: AgentState | undefined, request: AgentNote,
   const reachedMs = Math.min(nowMs, Math.max(before?.newestMs ?? -Infinity, newestMs ?? -Infinity));
   if (before === undefined)
     return { kind: 'agent', standing, sinceMs: nowMs, heardAtMs: nowMs, pausesMs: [], newestMs: reachedMs, upAtMs };
-  // A pause before a backlog is not its usual one, and its samples show that by moving on less far.
-  const stepMs = before.newestMs === -Infinity ? 0 : reachedMs - before.newestMs;
-  const pausesMs = withPause(before, nowMs, Math.max(0, Math.min(nowMs - before.heardAtMs, stepMs)));
+  const advanceMs = before.newestMs === -Infinity ? 0 : reachedMs - before.newestMs;
+  const pausesMs = withPause(before.pausesMs, { beforeMs: before.heardAtMs, nowMs, advanceMs });
   return { ...before, standing, heardAtMs: nowMs, pausesMs, newestMs: reachedMs, upAtMs };
 }
 

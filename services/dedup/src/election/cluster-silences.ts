@@ -2,8 +2,8 @@ import { ActiveTime, isFarAhead, vouchedAtMs } from '@tandem/prometheus/series';
 
 import type { AgentState } from './agent-state.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { aliveAtMs, usualPauseMs } from './guests.ts';
-import type { ReplicaLife } from './replica-life.ts';
+import { aliveAtMs } from './guests.ts';
+import { expectedPauseMs } from './pauses.ts';
 
 /** Clusters are looked at no more often than this. */
 export const LOOK_MS = 2000;
@@ -37,39 +37,26 @@ interface Silence {
  *
  * @param announceMs the longest time between two announcements of a live cluster
  */
-export function silentAfterMs(lives: readonly Pick<ReplicaLife, 'expectedStepMs'>[], announceMs: number): number {
-  return announceMs + 2 * Math.max(0, ...lives.map(({ expectedStepMs }) => expectedStepMs));
-}
-
-/** Returns that pause for a cluster's own senders. */
-export function ownSilentAfterMs(state: Watched, announceMs: number): number {
-  return silentAfterMs([{ expectedStepMs: usualStepMs(state) }], announceMs);
+export function silentAfterMs(pauseMs: number, announceMs: number): number {
+  return announceMs + 2 * pauseMs;
 }
 
 /** Returns the usual time between two requests of a cluster's own senders. */
-export function usualStepMs(state: Watched): number {
-  if (state.kind === 'agent') return usualPauseMs(state);
+export function pauseOfSenders(state: Watched): number {
+  if (state.kind === 'agent') return expectedPauseMs(state.pausesMs);
   const { replicas, own } = state;
-  return Math.max(own ? usualPauseMs(own) : 0, ...replicas.slotted.map(({ expectedStepMs }) => expectedStepMs));
+  return Math.max(expectedPauseMs(own?.pausesMs ?? []), ...replicas.slotted.map((life) => life.expectedPauseMs));
 }
 
 /**
- * Returns the pause that new senders may make at the default interval: the rest of their first minute, or the longest
- * step so far. After scrapes at 12:00:00 and 12:00:10 that is 50 s, although their only step is 10 s.
+ * Returns the pause after which a cluster begins to count as silent. New senders may also pause for the rest of their
+ * first minute. After scrapes at 12:00:00 and 12:00:10 that is 50 s, although their only pause so far is 10 s.
  */
-function newcomerPauseMs(state: Watched): number {
-  const restMs = (firstMs: number): number => firstMs + DEFAULT_INTERVAL_MS - aliveAtOf(state);
-  if (state.kind === 'agent') return Math.max(0, restMs(state.sinceMs));
-  const lives = state.replicas.slotted;
-  if (lives.length === 0 || lives.some((life) => life.usualStepMs !== undefined)) return 0;
-  const firstMs = Math.min(...lives.map((life) => life.firstMs));
-  const stepsMs = lives.flatMap((life) => [...life.stepsMs, life.openStepMs]);
-  return Math.min(DEFAULT_INTERVAL_MS, Math.max(restMs(firstMs), ...stepsMs));
-}
-
-/** Returns the pause after which a cluster begins to count as silent. */
 function patienceMs(state: Watched, announceMs: number): number {
-  return Math.max(ownSilentAfterMs(state, announceMs), announceMs + newcomerPauseMs(state));
+  const firstMs =
+    state.kind === 'agent' ? state.sinceMs : Math.min(...state.replicas.slotted.map((life) => life.firstMs));
+  const restMs = firstMs === Infinity ? 0 : firstMs + DEFAULT_INTERVAL_MS - aliveAtOf(state);
+  return Math.max(silentAfterMs(pauseOfSenders(state), announceMs), announceMs + restMs);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
 
+import { usualPauseMs } from './pauses.ts';
 import type { Replicas } from './replicas.ts';
 import type { ElectionSettings } from './settings.ts';
 
@@ -16,7 +17,7 @@ export interface Hosting {
   /** This is absent if there has been no guest, and `null` if the cluster has nothing but guests. */
   readonly own?: OwnSenders | null;
   /** While the cluster has sent no `up`, a target of its newest own record. Ingest may yet find that to be a guest. */
-  readonly witness?: number;
+  readonly lastTarget?: number;
   /** The log time of its own senders' last `up`, Unix ms. */
   readonly upAtMs?: number;
 }
@@ -24,12 +25,12 @@ export interface Hosting {
 /** Returns those of a state's fields, so that another state can take them over. */
 export function hostingOf({
   own,
-  witness,
+  lastTarget,
   upAtMs,
 }: { readonly [Key in keyof Hosting]: Hosting[Key] | undefined }): Hosting {
   return {
     ...(own !== undefined && { own }),
-    ...(witness !== undefined && { witness }),
+    ...(lastTarget !== undefined && { lastTarget }),
     ...(upAtMs !== undefined && { upAtMs }),
   };
 }
@@ -96,20 +97,20 @@ export function restarted(state: ClusterState, nowMs: number): ClusterState {
   };
 }
 
-/** The learned timeout is this multiple of the replica's longest usual gap. */
-const GAPS = 2;
+/** The learned timeout is this multiple of the replica's usual pause. */
+const PAUSES = 2;
 
 /**
- * Returns how long the elected replica may be silent. A learned timeout is twice the longest usual gap between its
- * records, within the bounds. The configured value applies until enough gaps were seen.
+ * Returns how long the elected replica may be silent. A learned timeout is twice its usual pause, within the
+ * bounds. The configured value applies until that is known.
  */
 export function failoverTimeoutMs(
   state: ElectedState,
   { failoverTimeoutMs: chosenMs, learned }: ElectionSettings,
 ): number {
   if (learned === null) return chosenMs;
-  const gapMs = state.replicas.get(state.replica)?.usualGapMs;
-  return Math.min(Math.max(gapMs === undefined ? chosenMs : GAPS * gapMs, learned.leastMs), learned.mostMs);
+  const pauseMs = usualPauseMs(state.replicas.get(state.replica)?.pausesMs ?? []);
+  return Math.min(Math.max(pauseMs === undefined ? chosenMs : PAUSES * pauseMs, learned.leastMs), learned.mostMs);
 }
 
 /** Longest replica name that is deduplicated, bytes of UTF-8 (the HA tracker's default for label values). */

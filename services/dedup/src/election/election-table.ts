@@ -1,6 +1,6 @@
 import { vouchedAtMs } from '@tandem/prometheus/series';
 
-import { ownSilentAfterMs } from './cluster-silences.ts';
+import { pauseOfSenders, silentAfterMs } from './cluster-silences.ts';
 import { type ClusterState, failoverTimeoutMs, isCluster, restarted, vacate } from './cluster-state.ts';
 import {
   applyOperatorCommand,
@@ -185,7 +185,7 @@ export class ElectionTable {
     const { tenant, state } = entry;
     if (state.kind === 'elected') {
       const { updateTimeoutMs, updateTimeoutJitterMs } = this.#resolveSettings(tenant, clusterId);
-      const pauseMs = ownSilentAfterMs(state, updateTimeoutMs + updateTimeoutJitterMs);
+      const pauseMs = silentAfterMs(pauseOfSenders(state), updateTimeoutMs + updateTimeoutJitterMs);
       const isQuiet = (sinceMs: number): boolean => this.#nowMs - sinceMs > Math.max(pauseMs, heldMs);
       if (!isQuiet(vouchedAtMs((state.own ?? state).heardAtMs, state.upAtMs))) return { outcome: 'not-silent', state };
       // Its guests go on, and still need their election.
@@ -200,7 +200,7 @@ export class ElectionTable {
   dismissSenders(clusterId: string): CommandResult {
     const entry = this.#entries.get(clusterId);
     if (entry === undefined) return { outcome: 'no-cluster', state: undefined };
-    const { witness: _witness, upAtMs: _upAtMs, ...rest } = entry.state;
+    const { lastTarget: _lastTarget, upAtMs: _upAtMs, ...rest } = entry.state;
     const state = { ...rest, own: null };
     this.#put({ ...entry, state });
     return { outcome: 'retired', state, effect: { kind: 'announce' } };

@@ -54,6 +54,6 @@ function isOutdone(state: ElectedState, standby: ReplicaLife, settings: Election
   const scores = scoresOf(slotted, state.heardAtMs);
   const minScore = scores(standby.replica).score + settings.handover.margin;
   const sinceMs = standby.lastRecordMs - Math.floor(failoverTimeoutMs(state, settings) / 2);
-  const rivals = slotted.filter((life) => life !== standby && life.replica !== state.replica);
-  return rivals.some(({ replica, lastRecordMs }) => lastRecordMs >= sinceMs && scores(replica).score >= minScore);
+  const others = slotted.filter((life) => life !== standby && life.replica !== state.replica);
+  return others.some(({ replica, lastRecordMs }) => lastRecordMs >= sinceMs && scores(replica).score >= minScore);
 }

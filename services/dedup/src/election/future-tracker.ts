@@ -47,6 +47,6 @@ export class FutureTracker {
 function liveElected(election: FollowedElection | undefined, sinceMs: number): string | undefined {
   if (election?.elected === undefined) return undefined;
   const { elected, replicas } = election;
-  const stepMs = replicas.get(elected.replica)?.expectedStepMs ?? 0;
-  return replicas.heardAtMs + stepMs > sinceMs ? elected.replica : undefined;
+  const pauseMs = replicas.get(elected.replica)?.expectedPauseMs ?? 0;
+  return replicas.heardAtMs + pauseMs > sinceMs ? elected.replica : undefined;
 }

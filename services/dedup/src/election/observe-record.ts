@@ -4,7 +4,8 @@ import { ActiveTime } from '@tandem/prometheus/series';
 
 import { type ElectedState, failoverTimeoutMs } from './cluster-state.ts';
 import { hostingAfter } from './guests.ts';
-import { type Beat, LONGEST_GAP_MS, type ObservedRecord } from './replica-life.ts';
+import { LONGEST_GAP_MS } from './pauses.ts';
+import type { Beat, ObservedRecord } from './replica-life.ts';
 import { COMPARED_WITHIN_MS, scoresOf } from './score.ts';
 import type { ElectionSettings } from './settings.ts';
 import { silenceAfter } from './silence.ts';
@@ -42,7 +43,7 @@ export function observeRecord(state: ElectedState, record: ObservedRecord, setti
     receivedAtMs = Math.max(elected.lastRecordMs, state.electedAtMs);
     silentMs = Math.max(silentMs, timeoutMs);
   }
-  const { witness: _witness, upAtMs: _upAtMs, ...rest } = state;
+  const { lastTarget: _lastTarget, upAtMs: _upAtMs, ...rest } = state;
   return { ...rest, ...hosting, receivedAtMs, heardAtMs, silentMs, activeMs };
 }
 

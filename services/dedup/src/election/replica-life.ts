@@ -1,9 +1,9 @@
 import { QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
 
 import type { CatchUp } from './catch-up.ts';
-import { usualOf, withWindow } from './pauses.ts';
+import { type Arrival, expectedPauseMs, LONGEST_GAP_MS, withPause } from './pauses.ts';
 
-/** What a record says about its replica. It all comes from its headers, size and append time. Times are Unix ms. */
+/** What a record says about its replica. It all comes from its headers and append time. Times are Unix ms. */
 export interface ObservedRecord {
   readonly replica: string;
   /** Log time. */
@@ -15,8 +15,6 @@ export interface ObservedRecord {
   readonly samples?: number;
   readonly upSamples?: number;
   readonly downSamples?: number;
-  /** The body size, which distinguishes a retry from another request with as many samples. Default: 0. */
-  readonly sizeBytes?: number;
   /** Ingest had just started or recovered when it received the record. */
   readonly isResumed?: boolean;
   /** The sender of another cluster has scraped its series. */
@@ -36,12 +34,8 @@ export interface Beat {
   readonly timeoutMs: number;
 }
 
-/** The longest supported scrape interval, with room for jitter. A longer gap is an outage. */
-export const LONGEST_GAP_MS = SLOWEST_SCRAPE_MS + QUEUES_APART_MS;
-/** A replica is slow if its usual gap is at least this share of the failover timeout. */
+/** A gap between signs of life of this share of the failover timeout shows a large and slow job. */
 const SLOW_SHARE = 0.75;
-/** A remote-write sender retries before it continues, and by default has at most 50 requests in flight. */
-const MAX_DIGESTS = 64;
 
 /** Samples are averaged over about this much sample time, which is far longer than any scrape interval. */
 const WEIGHED_SPAN_MS = 600_000;
@@ -91,9 +85,8 @@ export class ReplicaLife {
   /** Log time of its first and of its newest record, stray or not. */
   firstMs = -Infinity;
   lastMs = -Infinity;
-  /** Log time and active time of its newest record that was not a stray. */
+  /** Log time of its newest record that was not a stray. */
   lastRecordMs = -Infinity;
-  heardActiveMs = 0;
   /** Log time and active time of its last sign of life. */
   signMs = -Infinity;
   signActiveMs = 0;
@@ -115,12 +108,8 @@ export class ReplicaLife {
   /** The least delay from newest sample to append time. It is negative for a fast clock. */
   lagMs: number | null = null;
   openLagMs: number | null = null;
-  /** The longest gap between its records in each of the last windows that had one, newest last. */
-  gapsMs: readonly number[] = [];
-  openGapMs = 0;
-  /** The same for the step from its newest sample to a later record's oldest. */
-  stepsMs: readonly number[] = [];
-  openStepMs = 0;
+  /** The longest pause between its records in each recent window, newest last. */
+  pausesMs: readonly number[] = [];
   /** The decayed sample count, the decayed sample time that it covers, and where that ends. */
   weighedSamples = 0;
   weighedSpanMs = 0;
@@ -129,11 +118,8 @@ export class ReplicaLife {
   /** The decayed counts of all `up` samples and of the ones that were 0. */
   upSamples = 0;
   downSamples = 0;
-  /** Digests of its latest records, which identify retries. */
-  digests: readonly number[] = [];
   /** The number of consecutive evaluations in which it outscored the elected replica by the margin. */
   better = 0;
-  #isRetry = false;
 
   constructor(replica: string) {
     this.replica = replica;
@@ -149,11 +135,6 @@ export class ReplicaLife {
     return this.heardAtMs === -Infinity;
   }
 
-  /** Whether its newest record repeats a recent one. */
-  get isRetry(): boolean {
-    return this.#isRetry;
-  }
-
   /** Its newest sample, but no later than the arrival of its newest record. */
   get reachedMs(): number {
     return Math.min(this.highMs, this.heardAtMs);
@@ -164,19 +145,9 @@ export class ReplicaLife {
     return this.openLagMs ?? this.lagMs ?? undefined;
   }
 
-  /** The longest usual gap between its records, once there are enough windows. */
-  get usualGapMs(): number | undefined {
-    return usualOf(this.gapsMs);
-  }
-
-  /** The widest usual step between its records. Unlike the gap, it grows when samples are missing, not late. */
-  get usualStepMs(): number | undefined {
-    return usualOf(this.stepsMs);
-  }
-
-  /** The usual step. Until that is known, it is the one that is least likely to be a hole, or 0. */
-  get expectedStepMs(): number {
-    return this.usualStepMs ?? (this.stepsMs.length === 0 ? this.openStepMs : Math.min(...this.stepsMs));
+  /** For how long it usually sends nothing. */
+  get expectedPauseMs(): number {
+    return expectedPauseMs(this.pausesMs);
   }
 
   /** Samples per ms of sample time, once enough was seen. */
@@ -199,15 +170,18 @@ export class ReplicaLife {
     return this.upSamples < MIN_UP_SAMPLES ? 1 : Math.max(0, 1 - this.downSamples / this.upSamples);
   }
 
-  /** Returns the distance from its newest sample to a record's oldest, but at least 0. */
-  stepTo({ minTimestampMs = -Infinity }: ObservedRecord): number {
-    return this.highMs === -Infinity ? 0 : Math.max(0, minTimestampMs - this.highMs);
+  /** Relates a record to its previous one. Returns `undefined` unless both have samples. */
+  arrivalOf({ timestampMs, maxTimestampMs }: ObservedRecord): Arrival | undefined {
+    if (maxTimestampMs === undefined || this.highMs === -Infinity || !this.hasSlot) return undefined;
+    const reachedMs = Math.min(Math.max(this.highMs, maxTimestampMs), timestampMs);
+    const advanceMs = reachedMs - Math.min(this.highMs, this.lastRecordMs);
+    return { beforeMs: this.lastRecordMs, nowMs: timestampMs, advanceMs };
   }
 
   /** Gives it a slot, in which it counts as alive at this moment. */
   begin(timestampMs: number, activeMs: number): void {
     this.firstMs = this.lastMs = this.lastRecordMs = this.signMs = this.resumedMs = timestampMs;
-    this.heardActiveMs = this.signActiveMs = activeMs;
+    this.signActiveMs = activeMs;
     this.highMs = -Infinity;
   }
 
@@ -220,21 +194,15 @@ export class ReplicaLife {
       this.#disbelieve();
       return;
     }
+    const arrival = this.arrivalOf(record);
+    if (arrival !== undefined) this.pausesMs = withPause(this.pausesMs, arrival);
     this.lastRecordMs = timestampMs;
-    this.openGapMs = Math.max(this.openGapMs, beat.activeMs - this.heardActiveMs);
-    this.heardActiveMs = beat.activeMs;
     if (maxTimestampMs === undefined) return;
     const lagMs = timestampMs - maxTimestampMs;
     // The first records may have had only old timestamps. The empty time since would make the replica look incomplete.
     const hasStartedEarly =
       this.weighedSpanMs < 2 * QUEUES_APART_MS && (this.delayMs ?? lagMs) - Math.max(0, lagMs) > QUEUES_APART_MS;
-    // Retries count here, so a sender that is stuck on one request shows a growing lag.
     this.openLagMs = Math.min(this.openLagMs ?? Infinity, lagMs);
-    const digest = digestOf(record);
-    this.#isRetry = this.digests.includes(digest);
-    if (this.#isRetry) return;
-    this.digests = [...this.digests.slice(1 - MAX_DIGESTS), digest];
-    this.openStepMs = Math.max(this.openStepMs, this.stepTo(record));
     if (this.weighedToMs === null || hasStartedEarly) {
       // This record's samples belong to the time before the measurement starts.
       this.weighedToMs = Math.min(maxTimestampMs, timestampMs);
@@ -262,10 +230,7 @@ export class ReplicaLife {
       this.upSamples *= TARGETS_KEPT;
       this.downSamples *= TARGETS_KEPT;
     }
-    if (this.openGapMs > 0) this.gapsMs = withWindow(this.gapsMs, this.openGapMs);
-    if (this.openStepMs > 0) this.stepsMs = withWindow(this.stepsMs, this.openStepMs);
     this.openLagMs = null;
-    this.openGapMs = this.openStepMs = 0;
   }
 
   /** Lapses if the record that another replica has just counted shows that this one is dead. */
@@ -276,7 +241,8 @@ export class ReplicaLife {
     const isNew = this.signMs - this.firstMs < LONGEST_GAP_MS;
     if (isNew && this.hasTargets && this.missedScrapes < MOST_MISSED_SCRAPES && overdueMs < LONGEST_GAP_MS) return;
     // If the peer has just paused too, the cause is a slow job or an outage of Tandem.
-    const usualMs = quietMs(Math.max(this.gapMs, this.earlierGapMs, peer.pauseMs), timeoutMs);
+    const gapMs = Math.max(this.gapMs, this.earlierGapMs, peer.pauseMs);
+    const usualMs = gapMs >= SLOW_SHARE * timeoutMs ? gapMs : 0;
     this.isLapsed = overdueMs >= usualMs && peer.lastMs - peer.firstMs >= usualMs + timeoutMs;
     if (this.isLapsed && this.lastRecordMs > this.signMs) this.#disbelieve();
   }
@@ -294,6 +260,9 @@ export class ReplicaLife {
     const decayed = (count: number): number => (count * RECENT_MS) / (RECENT_MS + elapsedMs);
     const lacking = (shortfall: number, rate: number): number =>
       Math.max(0, Math.min(shortfall + rate * elapsedMs, rate * SHORTFALL_TIMEOUTS * beat.timeoutMs) - samples);
+    // A lapsed replica may only lack a large and slow job, but then it goes on scraping its other targets. Otherwise it
+    // is down, and `gapMs` must not learn from that.
+    if (this.isLapsed && (elapsedMs >= beat.timeoutMs || !this.hasTargets)) this.signActiveMs = beat.activeMs;
     this.lastMs = timestampMs;
     this.samples = decayed(this.samples) + samples;
     this.missedScrapes = decayed(this.missedScrapes) - OWN_SCRAPES * upSamples;
@@ -322,19 +291,4 @@ export class ReplicaLife {
     this.isLapsed = this.hasTargets = false;
     this.missedScrapes = 0;
   }
-}
-
-/** Returns for how long a replica with this usual gap is expected to be quiet. That is 0 unless it is slow. */
-export function quietMs(usualGapMs: number, timeoutMs: number): number {
-  return usualGapMs >= SLOW_SHARE * timeoutMs ? usualGapMs : 0;
-}
-
-/** Hashes what a retried request shares with the original to 32 bits with FNV-1a. */
-function digestOf({ minTimestampMs = 0, maxTimestampMs = 0, samples = 0, sizeBytes = 0 }: ObservedRecord): number {
-  let digest = 0x811c9dc5;
-  for (const word of [minTimestampMs, minTimestampMs / 2 ** 32, maxTimestampMs, samples, sizeBytes]) {
-    digest = Math.imul(digest ^ word, 0x01000193);
-    digest ^= digest >>> 15;
-  }
-  return digest;
 }

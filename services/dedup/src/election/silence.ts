@@ -1,14 +1,17 @@
 import type { ElectedState } from './cluster-state.ts';
-import { LONGEST_GAP_MS, type ObservedRecord, quietMs, type ReplicaLife } from './replica-life.ts';
+import { LONGEST_GAP_MS, pauseOf } from './pauses.ts';
+import type { ObservedRecord, ReplicaLife } from './replica-life.ts';
 
 /** A slow replica has missed its turn once it is late by this share of the failover timeout. */
 const MISSED_SHARE = 0.25;
+/** A standby shows that its pair is not slow once it has been sending for this many failover timeouts. */
+const SHOWN_TIMEOUTS = 2;
 /** A punctual record may be early by a sender's batch deadline, but hardly late. */
 const EARLY_MS = 6000;
 const LATE_MS = 1000;
 
 /**
- * Returns the elected replica's silence after a standby's record (SPEC.md, "Silence").
+ * Returns the elected replica's silence after a standby's record (README.md, "Silence").
  *
  * @param state the state before the record
  */
@@ -17,7 +20,7 @@ export function silenceAfter(state: ElectedState, record: ObservedRecord, timeou
   const longestPauseMs = Math.floor(timeoutMs / 2);
   const countedSince = (sinceMs: number): number => Math.min(Math.max(0, timestampMs - sinceMs), longestPauseMs);
   const standby = state.replicas.inSlot(record.replica);
-  const waitMs = quietMs(expectedGapMs(state.replicas.inSlot(state.replica), standby?.stepTo(record)), timeoutMs);
+  const waitMs = allowedPauseMs(state.replicas.inSlot(state.replica), standby, record, timeoutMs);
   if (waitMs === 0 || state.silentMs >= timeoutMs) return state.silentMs + countedSince(state.heardAtMs);
   const dueMs = state.receivedAtMs + waitMs;
   const silentMs = state.heardAtMs <= dueMs ? countedSince(dueMs) : state.silentMs + countedSince(state.heardAtMs);
@@ -28,22 +31,34 @@ export function silenceAfter(state: ElectedState, record: ObservedRecord, timeou
 }
 
 /**
- * Measures the gap in sample time, where an outage of Tandem leaves no trace. Until the usual step is known, the widest
- * one stands in for it. An elected replica that has sent only once is expected to keep the standby's pace.
+ * Returns the elected replica's usual pause if both replicas send less often than the timeout, and otherwise 0. An
+ * elected replica that has sent only once is expected to keep the standby's pace.
  */
-function expectedGapMs(elected: ReplicaLife | undefined, standbyStepMs = 0): number {
+function allowedPauseMs(
+  elected: ReplicaLife | undefined,
+  standby: ReplicaLife | undefined,
+  record: ObservedRecord,
+  timeoutMs: number,
+): number {
   if (elected === undefined) return 0;
-  const ownMs = elected.usualStepMs ?? Math.max(elected.openStepMs, ...elected.stepsMs);
-  const stepMs = ownMs === 0 && elected.firstMs === elected.lastMs ? standbyStepMs : ownMs;
-  return stepMs <= LONGEST_GAP_MS ? stepMs : 0;
+  const ownMs = elected.pausesMs.length === 0 ? pauseOfStandby(standby, record) : elected.expectedPauseMs;
+  if (ownMs < timeoutMs || ownMs > LONGEST_GAP_MS) return 0;
+  const hasShown = standby !== undefined && record.timestampMs - standby.firstMs >= SHOWN_TIMEOUTS * timeoutMs;
+  return hasShown && pauseOfStandby(standby, record) < timeoutMs ? 0 : ownMs;
+}
+
+/** Returns a standby's usual pause, or the one before its record if that is longer. */
+function pauseOfStandby(standby: ReplicaLife | undefined, record: ObservedRecord): number {
+  const arrival = standby?.arrivalOf(record);
+  return Math.max(standby?.expectedPauseMs ?? 0, arrival === undefined ? 0 : pauseOf(arrival));
 }
 
 /**
- * Checks whether a record follows its replica's previous one within the usual gap, and as closely in log time as in
+ * Checks whether a record follows its replica's previous one within the usual pause, and as closely in log time as in
  * sample time. The records of a backlog do not: the first is late and the others are early.
  */
-function isPunctual(record: ObservedRecord, life: ReplicaLife, usualGapMs: number): boolean {
-  const stepMs = life.stepTo(record);
-  const lateMs = record.timestampMs - life.lastRecordMs - stepMs;
-  return stepMs > EARLY_MS && stepMs <= usualGapMs + EARLY_MS && lateMs >= -EARLY_MS && lateMs <= LATE_MS;
+function isPunctual(record: ObservedRecord, { highMs, lastRecordMs }: ReplicaLife, usualPauseMs: number): boolean {
+  const stepMs = (record.minTimestampMs ?? -Infinity) - highMs;
+  const lateMs = record.timestampMs - lastRecordMs - stepMs;
+  return stepMs > EARLY_MS && stepMs <= usualPauseMs + EARLY_MS && lateMs >= -EARLY_MS && lateMs <= LATE_MS;
 }

@@ -253,5 +253,5 @@ function unpairedEntry(record: LogRecord): ReplicaRecord | undefined {
   const decoded = isBody(record.headers) ? decodeSamplesHeaders(record.headers) : undefined;
   if (decoded?.ok !== true || decoded.headers.span === undefined) return undefined;
   const { headers } = decoded;
-  return judgedRecord(record, headers, record.timestampMs) === undefined ? { record, headers } : undefined;
+  return judgedRecord(headers, record.timestampMs) === undefined ? { record, headers } : undefined;
 }

@@ -11,6 +11,7 @@ import {
   isCommand,
   isSettings,
 } from '@tandem/records';
+import { crc32c } from '@tandem/runtime/crc32c';
 
 import type { Departure } from '../senders/cluster-life.ts';
 import { causeFields, clusterOutput, leaseOf, type WrittenCluster } from '../clusters/cluster-records.ts';
@@ -149,7 +150,7 @@ export class ElectionKeeper {
   }
 
   /** Accepts or drops a replica's record, and watches its sender. Pass a decision that has an effect to `apply`. */
-  judge(judged: JudgedRecord, { timestampMs }: LogRecord, receivedAtMs: number): Decision {
+  judge(judged: JudgedRecord, { timestampMs, value }: LogRecord, receivedAtMs: number): Decision {
     const { elections, watches } = this.state;
     const decision = elections.judge(judged);
     // Replicas and clusters without a slot are not tracked, because their number is unbounded.
@@ -157,7 +158,7 @@ export class ElectionKeeper {
     if (life?.isLapsed === false && (judged.isGuest !== true || decision.state?.own === null)) {
       const watch = watches.get(judged.clusterId) ?? new SenderWatch();
       watches.set(judged.clusterId, watch);
-      watch.observe({ ...judged, timestampMs, receivedAtMs, isRetry: life.isRetry });
+      watch.observe({ ...judged, timestampMs, receivedAtMs, checksum: value === null ? 0 : crc32c(value) });
     }
     return decision;
   }

@@ -215,7 +215,7 @@ export class PartitionProcessor {
   #handleSamples({ record, headers }: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
     const { overLimit = 0 } = headers;
     if (overLimit === 0 && isClockRecord(headers, record.value)) return undefined;
-    const judged = judgedRecord(record, headers, record.timestampMs);
+    const judged = judgedRecord(headers, record.timestampMs);
     const tallyKey = tallyKeyOf(record, headers);
     transaction.tally.received(tallyKey, headers.samples + overLimit);
     transaction.tally.dropped(tallyKey, 'series-limit', overLimit);

@@ -48,7 +48,7 @@ export async function takeOver(context: ClaimContext, warm?: PartitionPast): Pro
     const decoded = decodeSamplesHeaders(record.headers);
     if (!decoded.ok) return;
     const { headers } = decoded;
-    const judged = judgedRecord(record, headers, clockMs, skimmed.bodyOf(record)?.valueBytes);
+    const judged = judgedRecord(headers, clockMs);
     if (judged === undefined) return;
     const shardId = shardIdOf(headers);
     const streamId = shardId ?? judged.clusterId;

@@ -61,8 +61,6 @@ export class AgentKeeper {
   /** Takes a request or a note about any agent. */
   hear(note: AgentNote, transaction: Transaction): void {
     const { tenant, agent: cluster, agentNews } = note;
-    // Earlier releases write these, from the address and the user agent of a request.
-    if (agentNews === 'shared' || agentNews === 'removed') return;
     const { nowMs } = this.#options.elections;
     const name = { tenant, cluster };
     const entry = this.#entries.get(clusterIdOf(tenant, cluster));

@@ -4,7 +4,7 @@ import { BATCH_DEADLINE_MS, isOnlyLabel, QUEUES_APART_MS } from '@tandem/prometh
 import { clusterIdOf, clusterKey } from '@tandem/records';
 
 import type { AgentState } from '../election/agent-state.ts';
-import { aliveAtOf, type ClusterSilences, usualStepMs, type Watched } from '../election/cluster-silences.ts';
+import { aliveAtOf, type ClusterSilences, pauseOfSenders, type Watched } from '../election/cluster-silences.ts';
 import type { ClusterState } from '../election/cluster-state.ts';
 import type { ElectionTable } from '../election/election-table.ts';
 import type { SeriesIndex } from '../output/series-index.ts';
@@ -88,7 +88,7 @@ export class ClusterLife {
    * wrong, the next request takes it back.
    */
   #isOverdue(senders: Watched): boolean {
-    const stepMs = usualStepMs(senders);
-    return stepMs > 0 && this.#known.silences.nowMs > aliveAtOf(senders) + stepMs + BATCH_DEADLINE_MS;
+    const pauseMs = pauseOfSenders(senders);
+    return pauseMs > 0 && this.#known.silences.nowMs > aliveAtOf(senders) + pauseMs + BATCH_DEADLINE_MS;
   }
 }

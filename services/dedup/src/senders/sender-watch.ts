@@ -28,7 +28,8 @@ interface WatchedRecord {
   /** Its newest sample; absent where it has none. */
   readonly maxTimestampMs?: number;
   readonly samples?: number;
-  readonly isRetry: boolean;
+  /** The checksum of its value. A retry has that of an earlier record. */
+  readonly checksum: number;
 }
 
 /** A verdict is based on one to two windows of this much log time. */
@@ -37,6 +38,9 @@ export const WATCH_WINDOW_MS = 300_000;
 const CLOCK_TOLERANCE_MS = 5_000;
 /** Beyond this many replicas per cluster, the least recently seen is evicted. */
 const MAX_WATCHED = 16;
+
+/** A remote-write sender retries before it continues, and by default has at most 50 requests in flight. */
+const MAX_CHECKSUMS = 64;
 
 /** Sample spacing is checked this often, on this many series. */
 const CHECK_INTERVAL_MS = 60_000;
@@ -60,7 +64,11 @@ interface WatchedSender {
   /** This is absent until it sends in the current window. */
   current: Tally | undefined;
   before: Tally | undefined;
-  last: WatchedRecord;
+  /** The log time of its newest record, and whether that repeats an earlier one. */
+  lastMs: number;
+  isRetry: boolean;
+  /** The checksums of its latest records. */
+  readonly checksums: number[];
   /** The first timestamp of each `up` that the elected replica may lack, by its key. */
   readonly suspects: Map<number, number>;
 }
@@ -73,22 +81,27 @@ export class SenderWatch {
 
   /** Observes a record of any replica. */
   observe(record: WatchedRecord): void {
-    const { replica, timestampMs, receivedAtMs, maxTimestampMs = -Infinity, samples = 0, isRetry } = record;
+    const { replica, timestampMs, receivedAtMs, maxTimestampMs = -Infinity, samples = 0, checksum } = record;
     this.#turn(timestampMs);
     const sender = this.#senders.get(replica) ?? this.#add(record);
     const current = (sender.current ??= { ...NOTHING });
-    sender.last = record;
-    if (!isRetry) current.samples += samples;
+    sender.lastMs = timestampMs;
+    sender.isRetry = sender.checksums.includes(checksum);
+    if (!sender.isRetry) {
+      current.samples += samples;
+      if (sender.checksums.push(checksum) > MAX_CHECKSUMS) sender.checksums.shift();
+    }
     current.floorMs = Math.min(current.floorMs, receivedAtMs - maxTimestampMs);
   }
 
   /** Counts the repeats in a replica's last record, and checks the spacing of the emitted samples if that is due. */
   filtered(replica: string, repeats: number, table: Pick<SeriesTable, 'distances'>): void {
-    const { current, last } = this.#senders.get(replica) ?? {};
-    if (current === undefined || last === undefined) return;
-    if (!last.isRetry) current.repeats += repeats;
-    if (last.timestampMs - current.checkedAtMs < CHECK_INTERVAL_MS) return;
-    current.checkedAtMs = last.timestampMs;
+    const sender = this.#senders.get(replica);
+    if (sender?.current === undefined) return;
+    const { current, lastMs, isRetry } = sender;
+    if (!isRetry) current.repeats += repeats;
+    if (lastMs - current.checkedAtMs < CHECK_INTERVAL_MS) return;
+    current.checkedAtMs = lastMs;
     const series = table.distances(SAMPLED_SERIES);
     if (series.length < ENOUGH_SERIES) return;
     current.checks++;
@@ -138,18 +151,25 @@ export class SenderWatch {
     for (const [replica, sender] of this.#senders) {
       if (stale || sender.current === undefined) this.#senders.delete(replica);
       for (const [up, firstMs] of sender.suspects) {
-        if (firstMs < sender.last.timestampMs - 2 * WATCH_WINDOW_MS) sender.suspects.delete(up);
+        if (firstMs < sender.lastMs - 2 * WATCH_WINDOW_MS) sender.suspects.delete(up);
       }
       sender.before = sender.current;
       sender.current = undefined;
     }
   }
 
-  #add(last: WatchedRecord): WatchedSender {
-    const newestFirst = [...this.#senders].toSorted(([, a], [, b]) => b.last.timestampMs - a.last.timestampMs);
+  #add({ replica, timestampMs }: WatchedRecord): WatchedSender {
+    const newestFirst = [...this.#senders].toSorted(([, a], [, b]) => b.lastMs - a.lastMs);
     for (const [silent] of newestFirst.slice(MAX_WATCHED - 1)) this.#senders.delete(silent);
-    const sender = { current: undefined, before: undefined, last, suspects: new Map<number, number>() };
-    this.#senders.set(last.replica, sender);
+    const sender: WatchedSender = {
+      current: undefined,
+      before: undefined,
+      lastMs: timestampMs,
+      isRetry: false,
+      checksums: [],
+      suspects: new Map(),
+    };
+    this.#senders.set(replica, sender);
     return sender;
   }
 }

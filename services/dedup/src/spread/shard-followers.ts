@@ -53,9 +53,9 @@ export class ShardFollowers {
     this.#options = options;
     for (const { tenant, cluster, shard, state, atMs, merge } of stored) {
       const followed = Object.assign(this.#open({ tenant, cluster, shard }), { state, writtenAtMs: atMs });
-      // Unlike clusters, shards are waited for however long ago they last sent, unless no target falls to them. A version
-      // without fills did not store who had sent.
-      const hasSent = merge.replicas.present.length > 0 || atMs === -Infinity;
+      // Unlike clusters, shards are waited for however long ago they last sent, unless no target falls to them. A change
+      // of layout does not know that.
+      const hasSent = merge.historyMs !== Infinity || atMs === -Infinity;
       if (hasSent) options.state.watermark.expect(keyText(followed.stream.key));
     }
   }

@@ -1,5 +1,5 @@
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
-import { barrierRecord, headersOf, shardId, shardKey, shardRecord } from '@tandem/records';
+import { barrierRecord, shardId, shardKey, shardRecord } from '@tandem/records';
 
 import { decodeMerge, encodeMerge, type StoredMerge } from '../merge/stored-merge.ts';
 import type { Stream, StreamState } from '../merge/stream.ts';
@@ -23,7 +23,7 @@ export function shardStream({ tenant, cluster, shard }: ShardName): Stream {
 export interface StoredShard extends ShardName {
   readonly state: ShardState;
   readonly merge: StoredMerge;
-  /** The log time at which it was stored, Unix ms, or `-Infinity` if a version without fills stored it. */
+  /** The log time at which it was stored, Unix ms, or `-Infinity` if a change of layout stored it. */
   readonly atMs: number;
   /** The `samples` offset at which it was stored. */
   readonly sourceOffset: number;
@@ -35,8 +35,7 @@ export function encodeShard(
   merge: StreamState | undefined,
   behindMs: number | undefined,
 ): Pick<OutgoingRecord, 'value' | 'headers'> {
-  const { fields, headers } = encodeMerge(merge);
-  const record = shardRecord.encode({
+  return shardRecord.encode({
     tenant,
     cluster,
     shard,
@@ -45,24 +44,19 @@ export function encodeShard(
     waitingFromOffset: state.kind === 'waiting' ? (state.fromOffset ?? null) : null,
     sourceOffset,
     atMs: Number.isFinite(atMs) ? atMs : null,
-    ...fields,
-    // Only earlier versions use these fields.
-    seams: [],
-    doubtFromOffset: null,
-    doubtUntilMs: null,
-    steps: [],
+    behindMs: behindMs === undefined ? null : Math.floor(behindMs),
+    merge: encodeMerge(merge),
   });
-  return { value: record.value, headers: { ...record.headers, ...headers, ...headersOf({ behindMs }) } };
 }
 
 /** Decodes a shard's state, or returns an error message. */
 export function readShard(record: Pick<LogRecord, 'value' | 'headers'>): StoredShard | string {
   const decoded = shardRecord.decode(record);
   if (!decoded.ok) return decoded.problem;
-  const { tenant, cluster, shard, steps, sourceOffset, epoch, replica, waitingFromOffset: fromOffset } = decoded.value;
+  const { tenant, cluster, shard, sourceOffset, epoch, replica, waitingFromOffset: fromOffset } = decoded.value;
   const waiting = { kind: 'waiting', epoch, ...(fromOffset === null ? {} : { fromOffset }) } as const;
   const state: ShardState = replica === null ? waiting : { kind: 'following', epoch, replica };
-  const merge = decodeMerge(decoded.value, record.headers, steps);
+  const merge = decodeMerge(decoded.value.merge);
   return { tenant, cluster, shard, state, merge, atMs: decoded.value.atMs ?? -Infinity, sourceOffset };
 }
 

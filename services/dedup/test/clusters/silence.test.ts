@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { MemoryLeaseStore } from '@tandem/leases/memory';
 import { type LogRecord, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { clusterRecord, isClockTick, isCommand, readHeader } from '@tandem/records';
+import { clusterRecord, isClockTick, isCommand } from '@tandem/records';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
@@ -91,8 +91,8 @@ class Site {
   async #silences(): Promise<readonly { readonly cluster: string; readonly seconds: number | undefined }[]> {
     return (await this.read(TOPICS.clusters)).flatMap((record) => {
       const decoded = record.value === null ? undefined : clusterRecord.decode(record);
-      const ms = readHeader(record.headers, 'unheardMs');
-      const seconds = ms === undefined ? undefined : ms / 1000;
+      const ms = decoded?.ok === true ? decoded.value.unheardMs : null;
+      const seconds = ms === null ? undefined : ms / 1000;
       return decoded?.ok === true ? [{ cluster: decoded.value.cluster, seconds }] : [];
     });
   }

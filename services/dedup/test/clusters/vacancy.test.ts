@@ -54,16 +54,16 @@ test('replicas seen before a cluster gets a slot are not stored', async () => {
   const early: TestRequest = { at: 0, replica: 'z', samples: [] };
   const first: TestRequest = { at: 1, replica: 'a', samples: [['s', 1]] };
   const storage = await runInstances([early, first], [{}]);
-  expect(stored(storage, 'c')?.watch?.replicas.map(({ replica }) => replica)).toEqual(['a']);
+  expect(stored(storage, 'c')?.replicas.map(({ replica }) => replica)).toEqual(['a']);
 });
 
 describe('a cluster that turns vacant before its catch-up finishes', () => {
   const expected = [0, 10, 20, 30, 40, 53, 63, 73, 83, 93].map((at) => `s@${at}`);
 
-  test('emits all its samples and leaves no open seam', async () => {
+  test('emits all its samples', async () => {
     const storage = await runInstances(silenced(), [{ batchRecords: () => 100 }]);
     expect(emittedByCluster(storage).get('t/c')).toEqual(expected);
-    expect(stored(storage, 'c')).toMatchObject({ replica: null, seams: [] });
+    expect(stored(storage, 'c')).toMatchObject({ replica: null });
   });
 
   test('has the same result regardless of crashes', async () => {
@@ -71,7 +71,7 @@ describe('a cluster that turns vacant before its catch-up finishes', () => {
       const crashing: ClientOptions = { stepOutcome: (n) => (n === atStep ? 'dies-after' : 'lives') };
       const storage = await runInstances(silenced(), [crashing, crashing, {}]);
       expect(emittedByCluster(storage).get('t/c')).toEqual(expected);
-      expect(stored(storage, 'c')).toMatchObject({ replica: null, seams: [] });
+      expect(stored(storage, 'c')).toMatchObject({ replica: null });
     }
   });
 });

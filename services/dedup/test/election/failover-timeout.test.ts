@@ -21,6 +21,24 @@ const every = (seconds: number, more: Partial<Sender> = {}): readonly Sender[] =
   { replica: 'b', every: seconds, from: seconds / 3 },
 ];
 
+describe('a pair that sends every 15 s fails over 30 s after the last request of its elected replica', () => {
+  /** Returns a replica that runs between each two of these seconds. */
+  const running = (replica: string, ...times: readonly number[]): readonly Sender[] =>
+    times.flatMap((from, at) => (at % 2 === 0 ? [{ replica, every: 15, from, until: times[at + 1] ?? Infinity }] : []));
+
+  test.each([
+    ['that was down twice', [0, 410, 465], [6, 150, 246, 290, 381, 510]],
+    ['that is in a crash loop', [0, 410, 465], [6, 30, 96, 120, 186, 210, 276, 300, 381, 510]],
+    ['after both were down twice', [0, 150, 240, 290, 375, 410, 465], [6, 150, 246, 290, 381, 510]],
+  ])('%s', (_name, a, b) => {
+    const records = recordsOf([...running('a', ...a), ...running('b', ...b)], 700);
+    expect(elections(new ElectionTable(DEFAULT_ELECTION_SETTINGS), records).slice(1)).toEqual([
+      [441, 'b', 'failover'],
+      [540, 'a', 'failover'],
+    ]);
+  });
+});
+
 describe('a learned failover timeout', () => {
   test('equals the configured timeout until there is enough data', () => {
     expect(timeoutAfter(every(5), 90)).toBe(30);
@@ -29,7 +47,7 @@ describe('a learned failover timeout', () => {
 
   test('is twice the elected replica’s longest regular gap between records', () => {
     expect([timeoutAfter(every(7), 600), timeoutAfter(every(15), 600), timeoutAfter(every(30), 900)]).toEqual([
-      14, 30, 50,
+      14, 30, 60,
     ]);
   });
 

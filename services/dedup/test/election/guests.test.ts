@@ -144,15 +144,6 @@ describe('a name that only an exporter uses', () => {
     expect(outcome.changes).toEqual([]);
     expect(hasOnlyGuests(outcome)).toBe(true);
   });
-
-  test('is no dead cluster after an upgrade from a release that knew no guests', () => {
-    const outcome = play(own(300, NO_UP, EXPORTER));
-    const state = outcome.table.get(CLUSTER.clusterId);
-    if (state === undefined) throw new Error('the cluster is unknown');
-    outcome.table.restore({ ...CLUSTER, state: restored(state, { witness: undefined }) });
-    elections(outcome.table, guests(400, ['a', 'b'], 300));
-    expect(hasOnlyGuests(outcome)).toBe(true);
-  });
 });
 
 describe('with a limit of two clusters', () => {

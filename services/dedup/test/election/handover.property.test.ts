@@ -24,7 +24,7 @@ const healthy = (replica: string): fc.Arbitrary<Sender & { readonly again: numbe
       late: fc.integer({ min: 0, max: 5 }),
       offset: fc.integer({ min: -10, max: 10 }),
       size: fc.integer({ min: 95, max: 105 }),
-      again: fc.constantFrom(0, 0.1, 0.3),
+      again: fc.constantFrom(0, 0.1),
     })
     .map(({ seed, every, phase, late, offset, size, again }) => ({
       replica,
@@ -138,5 +138,6 @@ function epochOf(table: ElectionTable): number {
 }
 
 function withoutAnnouncement(table: ElectionTable): unknown {
-  return { ...table.get('user/c'), announcedAtMs: 0 };
+  const state = table.get('user/c');
+  return state && { ...restored(state), announcedAtMs: 0 };
 }

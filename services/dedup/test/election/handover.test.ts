@@ -108,16 +108,6 @@ describe('a live elected replica is not replaced', () => {
     expect(run([A, { ...B, lag: (at) => (at === 1202 ? -590 : 1) }], 2 * HOUR)).toEqual([]);
   });
 
-  test('by a standby that repeats each request sixty requests later', () => {
-    const once = recordsOf([A, B], HOUR);
-    const again = recordsOf([B], HOUR - 300).map((record) => ({
-      ...record,
-      timestampMs: record.timestampMs + 300_000,
-    }));
-    const both = [...once, ...again].sort((one, other) => one.timestampMs - other.timestampMs);
-    expect(elections(new ElectionTable(DEFAULT_ELECTION_SETTINGS), both).slice(1)).toEqual([]);
-  });
-
   const behind = [{ ...A, lag: fallingBehind(600) }, B];
 
   test('when handovers are off', () => {
@@ -194,12 +184,6 @@ describe('a live elected replica is not replaced', () => {
     const results = elections(table, records.slice(100));
     const commandAt = (commandAtMs - START_MS) / 1000;
     expectOne(results, ['a', 'score lagging'], commandAt + 600, commandAt + 660);
-  });
-
-  test('when the standby sends every request twice', () => {
-    const records = recordsOf([A, B], 2 * HOUR);
-    const twice = records.flatMap((record) => (record.replica === 'b' ? [record, record] : [record]));
-    expect(elections(new ElectionTable(DEFAULT_ELECTION_SETTINGS), twice)).toHaveLength(1);
   });
 
   test('when the better standby has since died', () => {

@@ -6,16 +6,14 @@ import type { ReplicaLife } from '../../src/election/replica-life.ts';
 import { Replicas } from '../../src/election/replicas.ts';
 import { DEFAULT_ELECTION_SETTINGS } from '../../src/election/settings.ts';
 import { elections, recordsOf, type Sender, START_MS } from './senders.ts';
-import { restored } from './stored.ts';
 
-/** Returns the state after some seconds, which has to come back unchanged from `clusters`. */
+/** Returns the state after some seconds. */
 function stateAfter(senders: readonly Sender[], seconds: number, maxReplicas = 16): ClusterState {
   const table = new ElectionTable({ ...DEFAULT_ELECTION_SETTINGS, maxReplicas });
   elections(table, recordsOf(senders, seconds));
   table.advance(START_MS + seconds * 1000);
   const state = table.get('user/c');
   if (state === undefined) throw new Error('the cluster is unknown');
-  expect(restored(state).replicas).toEqual(state.replicas);
   return state;
 }
 
@@ -57,7 +55,7 @@ describe('the replicas of a cluster', () => {
     const { replicas } = stateAfter([...pair, sender('a', 2400)], 2401);
     expect(names(replicas.slotted)).toBe('a');
     expect(replicas.present).toMatchObject([
-      { replica: 'a', stepsMs: [], openStepMs: 0 },
+      { replica: 'a', pausesMs: [] },
       { replica: 'b', reachedMs: START_MS + 289_000, silentMs: 15_000 },
     ]);
   });

@@ -43,7 +43,6 @@ function recordsOfOne(sender: Sender, seconds: number): readonly JudgedRecord[] 
       minTimestampMs: maxTimestampMs,
       maxTimestampMs,
       samples: samples(at),
-      sizeBytes: 1000,
       upSamples,
       downSamples,
     });

@@ -30,7 +30,7 @@ function resumed(record: JudgedRecord): JudgedRecord {
   const sent = { tenant: 'user', pair: { cluster: 'c', replica: 'b' }, samples: 0, receivedAtMs: 0, downTargets: [] };
   const decoded = decodeSamplesHeaders(encodeSamplesHeaders({ ...sent, protocol: '1.0', resumed: true }));
   if (!decoded.ok) throw new Error(decoded.problem);
-  return { ...judgedRecord({ value: null }, decoded.headers, 0), ...record };
+  return { ...judgedRecord(decoded.headers, 0), ...record };
 }
 
 describe('a pair that sends less often than the failover timeout', () => {

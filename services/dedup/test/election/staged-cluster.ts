@@ -25,7 +25,7 @@ export function ago(seconds: number): number {
   return NOW_MS - Math.round(1000 * seconds);
 }
 
-/** Returns enough windows to make a step or a gap the usual one. */
+/** Returns enough windows to make a pause the usual one. */
 export function usually(seconds: number): readonly number[] {
   return Array.from({ length: 8 }, () => 1000 * seconds);
 }
@@ -47,7 +47,7 @@ export function staged(sender: string, ...stages: readonly Stage[]): [ElectedSta
     return value;
   };
   const names: readonly (keyof Stage)[] = stages.some(({ c }) => c !== undefined) ? ['a', 'b', 'c'] : ['a', 'b'];
-  const healthy = { ...sentAgo(0), firstMs: 0, lastMs: NOW_MS, lagMs: 0, stepsMs: usually(10), gapsMs: usually(10) };
+  const healthy = { ...sentAgo(0), firstMs: 0, lastMs: NOW_MS, lagMs: 0, pausesMs: usually(10) };
   const state: ElectedState = {
     kind: 'elected',
     epoch: 1,

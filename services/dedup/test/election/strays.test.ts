@@ -108,6 +108,16 @@ describe('a dead replica with stray series under its name', () => {
     expect(at).toBeLessThanOrEqual(66);
   });
 
+  test.each([false, true])('is replaced as soon if it has been down before (strays meanwhile: %s)', (isMeanwhile) => {
+    const a = [job('a', 15, 0, 1000, { until: 150 }), job('a', 15, 240, 1000, { until: 511 })];
+    const b = [job('b', 15, 6, 1000, { until: 260 }), job('b', 15, 321, 1000)];
+    const results = changes(recordsOf([...a, ...b, strays('a', 5, { from: isMeanwhile ? 0.7 : 400.7 })], 900));
+    expect(results.slice(-2)).toEqual([
+      [expect.any(Number), 'a', 'failover'],
+      [546, 'b', 'failover'],
+    ]);
+  });
+
   test('scores 0 and was last heard at its last real request, for hours', () => {
     for (const seconds of [640, 4 * 3600]) {
       const { replicas, heardAtMs } = stateAfter(recordsOf([...dying(600), strays('a', 5, { from: 3 })], seconds));
@@ -136,11 +146,6 @@ describe('a dead replica with stray series under its name', () => {
     });
     expect(seen.slice(1)).toEqual([[336, 'b', 'failover']]);
     expect(state).toEqual({ ...stateAfter(records), announcedAtMs: expect.any(Number) });
-  });
-
-  test.each([undefined, 'not JSON', '{}', '[[1],null]'])('a stored cluster whose pulses are %s is alive', (pulses) => {
-    const state = restored(stateAfter(recordsOf(dying(600), 300)), { pulses });
-    expect(state.replicas.slotted).toMatchObject([{ signMs: START_MS + 285_000 }, { isLapsed: false }]);
   });
 });
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { clusterRecord } from '@tandem/records';
 import { createMetrics } from '@tandem/runtime/telemetry';
 
 import {
@@ -102,8 +103,11 @@ describe('the header behind-ts', () => {
       bodiesOf(storage).findLast(({ headers }) => headers['cluster'] === 'c')?.headers['behind-ts'],
     ).toBeUndefined();
     expect(behindOf(storage, 'd')).toEqual([]);
-    const stored = storage.records(TOPICS.clusters, 0).flatMap(({ headers }) => headers['behind-ts'] ?? []);
+    const stored = storage.records(TOPICS.clusters, 0).flatMap((record) => {
+      const decoded = clusterRecord.decode(record);
+      return (decoded.ok ? decoded.value.behindMs : null) ?? [];
+    });
     expect(stored.length).toBeGreaterThan(1);
-    expect(behind).toEqual(expect.arrayContaining(stored.map((text) => (Number(text) - T0) / 1000)));
+    expect(behind).toEqual(expect.arrayContaining(stored.map((ms) => (ms - T0) / 1000)));
   });
 });

@@ -22,12 +22,21 @@ function watched(
     for (const { replica, delayMs = 500, repeats = 0 } of profiles) {
       const timestampMs = at * 1000;
       const maxTimestampMs = timestampMs - delayMs;
-      watch.observe({ replica, timestampMs, receivedAtMs: timestampMs, maxTimestampMs, samples: 100, isRetry: false });
+      watch.observe({
+        replica,
+        timestampMs,
+        receivedAtMs: timestampMs,
+        maxTimestampMs,
+        samples: 100,
+        checksum: checksums++,
+      });
       watch.filtered(replica, repeats, spaced([]));
     }
   }
   return watch;
 }
+
+let checksums = 0;
 
 const verdicts = (watch: SenderWatch) =>
   Object.fromEntries(watch.reports().map((each) => [each.replica, each.verdict]));
@@ -64,8 +73,8 @@ describe('SenderWatch', () => {
     const watch = new SenderWatch();
     for (let at = 0; at < 400; at += 15) {
       const record = { replica: 'a', receivedAtMs: at * 1000, maxTimestampMs: at * 1000, samples: 100 };
-      watch.observe({ ...record, timestampMs: at * 1000, isRetry: false });
-      watch.observe({ ...record, timestampMs: at * 1000 + 5000, isRetry: true });
+      watch.observe({ ...record, timestampMs: at * 1000, checksum: at });
+      watch.observe({ ...record, timestampMs: at * 1000 + 5000, checksum: at });
       watch.filtered('a', 100, spaced([]));
     }
     expect(verdicts(watch)).toEqual({ a: 'alone' });
@@ -90,7 +99,7 @@ describe('SenderWatch', () => {
         receivedAtMs: timestampMs,
         maxTimestampMs: timestampMs,
         samples: 10,
-        isRetry: false,
+        checksum: checksums++,
       });
       watch.filtered('a', 0, spaced(Array.from({ length: 10 }, () => distances)));
     }
@@ -109,7 +118,7 @@ describe('SenderWatch', () => {
         receivedAtMs: timestampMs,
         maxTimestampMs: timestampMs,
         samples: 10,
-        isRetry: false,
+        checksum: checksums++,
       });
       // Only the first three checks have enough series, and one of them is uneven.
       const series = Array.from({ length: at <= 120 ? 10 : 3 }, () => (at === 0 || at === 120 ? even : uneven));

@@ -286,7 +286,7 @@ function buildRecord(
     partition: (isUnpaired(key) ? partitionOfBody : partitionOf)(recordKey, settings.partitions),
     key: recordKey,
     value: isCompact ? compact : body,
-    headers: encodeSamplesHeaders(isCompact ? { ...headers, encoding: 'compact', snappyBytes: body.length } : headers),
+    headers: encodeSamplesHeaders(isCompact ? { ...headers, encoding: 'compact' } : headers),
   };
 }
 

@@ -8,7 +8,7 @@ import { compress, type HaLabels, scan, throwIfNoMemory } from '@tandem/remote-w
  */
 export function dropSamples(
   record: OutgoingRecord,
-  { span: _span, encoding: _encoding, snappyBytes: _snappyBytes, targets: _targets, ...headers }: SamplesHeaders,
+  { span: _span, encoding: _encoding, targets: _targets, ...headers }: SamplesHeaders,
   body: Uint8Array,
   labels: HaLabels,
 ): OutgoingRecord {

@@ -48,7 +48,7 @@ describe.each(['v1', 'v2'] as const)('compact records of %s', (protocol) => {
       snappy.map(({ value, headers = {}, ...place }) => ({
         ...place,
         value: protocol === 'v1' ? withoutReplica(bytesIn(value)) : bytesIn(value),
-        headers: { ...headers, protocol: `${headers['protocol']}+compact`, 'snappy-bytes': `${value?.length}` },
+        headers: { ...headers, protocol: `${headers['protocol']}+compact` },
       })),
     );
   });

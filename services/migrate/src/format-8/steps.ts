@@ -1,4 +1,5 @@
 import type { MigrationStep } from '../step/step.ts';
+import { clustersStep } from './dedup/clusters.ts';
 
 /** The steps that take formats 1 to 7 to format 8, in order. */
-export const STEPS: readonly MigrationStep[] = [];
+export const STEPS: readonly MigrationStep[] = [clustersStep];

@@ -1,14 +1,14 @@
 import { readTopic } from '@tandem/admin/read-topic';
 import { compareText } from '@tandem/admin/text/words';
-import { ReplicaLife, type ReplicaScore, scoresOf, UNPAIRED_SILENT_MS } from '@tandem/dedup/election';
+import { decodeLife, type ReplicaScore, scoresOf, UNPAIRED_SILENT_MS } from '@tandem/dedup/election';
 import type { LogRecord, RecordReader } from '@tandem/log';
 import { vouchedAtMs } from '@tandem/prometheus/series';
 import {
+  agentRecord,
   type Cluster,
   clusterRecord,
   forgottenRecord,
   isSettings,
-  readHeader,
   type Sender,
   senderRecord,
   type SettingsScope,
@@ -27,8 +27,8 @@ export interface ClusterState extends ClusterName {
   readonly epoch: number;
   readonly electedAtMs: number | null;
   readonly receivedAtMs: number | null;
-  /** The newest record from any replica, or null if unknown. */
-  readonly heardAtMs: number | null;
+  /** The newest record from any replica. */
+  readonly heardAtMs: number;
   /** For how long the elected replica had been silent by then, while others were sending. */
   readonly silentMs: number;
   /** Null if the cluster is vacant. */
@@ -50,8 +50,6 @@ export interface ClusterState extends ClusterName {
   /** The log time of its last `up`, if it has sent any. */
   readonly upAtMs?: number | undefined;
 }
-
-type ShardState = Shard & { readonly behindMs: number | undefined };
 
 /** A cluster whose senders have no replica label. */
 export interface AgentState extends ClusterName, Pick<Sender, 'sinceMs' | 'heardAtMs'> {
@@ -82,7 +80,7 @@ export class ClusterTable {
   readonly #newest = new Map<string, ClusterState | 'unreadable'>();
   readonly #senders = new Map<string, Sender>();
   readonly #agents = new Map<string, AgentState>();
-  readonly #shards = new Map<string, ShardState>();
+  readonly #shards = new Map<string, Shard>();
 
   apply(record: LogRecord, partition: number): void {
     if (isSettings(record.headers) || forgottenRecord.is(record.headers)) return;
@@ -94,22 +92,21 @@ export class ClusterTable {
       this.#shards.delete(key);
     } else if (shardRecord.is(record.headers)) {
       const decoded = shardRecord.decode(record);
-      if (decoded.ok) this.#shards.set(key, { ...decoded.value, behindMs: readHeader(record.headers, 'behindMs') });
+      if (decoded.ok) this.#shards.set(key, decoded.value);
     } else if (senderRecord.is(record.headers)) {
       const decoded = senderRecord.decode(record);
+      if (decoded.ok) this.#senders.set(key, decoded.value);
+    } else if (agentRecord.is(record.headers)) {
+      const decoded = agentRecord.decode(record);
       if (!decoded.ok) return;
-      const cluster = readHeader(record.headers, 'agent');
-      const unheardMs = readHeader(record.headers, 'unheardMs') ?? null;
-      const { tenant, sinceMs, heardAtMs } = decoded.value;
-      if (cluster === undefined) this.#senders.set(key, decoded.value);
-      else this.#agents.set(key, { tenant, cluster, sinceMs, heardAtMs, unheardMs });
+      const { tenant, cluster, sinceMs, heardAtMs, unheardMs } = decoded.value;
+      this.#agents.set(key, { tenant, cluster, sinceMs, heardAtMs, unheardMs });
     } else this.#newest.set(key, decodeState(record, partition) ?? 'unreadable');
   }
 
   snapshot(): ClustersSnapshot {
     const readable = [...this.#newest.values()].filter((state) => state !== 'unreadable');
-    // Epoch 0 marks a forgotten cluster that is kept only while its records are still being read.
-    const clusters = readable.filter(({ epoch }) => epoch > 0).map((state) => withShards(state, this.#shards.values()));
+    const clusters = readable.map((state) => withShards(state, this.#shards.values()));
     const senders = [...this.#senders.values()].toSorted((a, b) => compareText(a.tenant, b.tenant));
     const agents = [...this.#agents.values()].toSorted(byName);
     return { clusters: clusters.toSorted(byName), senders, agents, unreadable: this.#newest.size - readable.length };
@@ -137,10 +134,10 @@ function decodeState(record: LogRecord, partition: number): ClusterState | undef
     shards,
     sourceOffset,
     replicas: replicaStatuses(decoded.value),
-    behindMs: readHeader(record.headers, 'behindMs') ?? null,
-    unheardMs: readHeader(record.headers, 'unheardMs') ?? null,
-    ownHeardAtMs: readHeader(record.headers, 'ownHeardAtMs'),
-    upAtMs: readHeader(record.headers, 'upAtMs'),
+    behindMs: rest.behindMs,
+    unheardMs: rest.unheardMs,
+    ownHeardAtMs: rest.hasSenders ? rest.own?.heardAtMs : 0,
+    upAtMs: rest.upAtMs ?? undefined,
   };
 }
 
@@ -156,7 +153,7 @@ export function withoutGuests<Time extends number | null>(state: ClusterState, t
 }
 
 /** A spread cluster's clocks are stored with its shards. */
-function withShards(state: ClusterState, shards: Iterable<ShardState>): ClusterState {
+function withShards(state: ClusterState, shards: Iterable<Shard>): ClusterState {
   if (state.shards === 1) return state;
   const { tenant, cluster, epoch } = state;
   const own = Array.from(shards).filter(
@@ -206,24 +203,19 @@ export interface ReplicaStatus extends ReplicaScore {
   readonly verdict: string | null;
   /** The clock skew in ms, or 0 if its clock is not ahead. */
   readonly aheadMs: number;
-  /** The longest recent pause between its records, or 0 if unknown. */
-  readonly longestGapMs: number;
-  /** The usual step between its samples' timestamps, or 0 if unknown. */
-  readonly expectedStepMs: number;
+  /** For how long it usually sends nothing, or 0 if unknown. */
+  readonly usualPauseMs: number;
 }
 
 /** Scores a cluster's replicas and sorts them by name. */
 function replicaStatuses({ replicas, heardAtMs, verdicts }: Cluster): readonly ReplicaStatus[] {
-  const seen = replicas.map(({ replica, lastRecordMs, health }) =>
-    Object.assign(new ReplicaLife(replica), health, { lastRecordMs }),
-  );
-  const scores = scoresOf(seen, heardAtMs ?? -Infinity);
+  const seen = replicas.map(decodeLife);
+  const scores = scoresOf(seen, heardAtMs);
   return seen
     .map((life) => {
       const { replica, lastRecordMs } = life;
       const { verdict = null, aheadMs = 0 } = verdicts.find((entry) => entry.replica === replica) ?? {};
-      const pace = { longestGapMs: Math.max(life.openGapMs, ...life.gapsMs), expectedStepMs: life.expectedStepMs };
-      return { replica, lastRecordMs, ...scores(replica), verdict, aheadMs, ...pace };
+      return { replica, lastRecordMs, ...scores(replica), verdict, aheadMs, usualPauseMs: life.expectedPauseMs };
     })
     .toSorted((a, b) => (a.replica < b.replica ? -1 : 1));
 }

@@ -31,7 +31,7 @@ const MAX_CALM_ELECTIONS = 3;
 export function judgePair(state: ClusterState, circumstances: Circumstances): Pair {
   const { tenant, cluster, replica: elected, electedAtMs, failoverTimeoutMs } = state;
   const { recordedEveryMs } = circumstances;
-  const heardAtMs = state.heardAtMs ?? state.receivedAtMs;
+  const { heardAtMs } = state;
   const absence = absenceOf(state, circumstances);
   const isSilent = absence !== undefined;
   const replicas = state.replicas.map((replica) => describeReplica(replica, state, isSilent));
@@ -64,7 +64,7 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
     health: findings[0]?.health ?? 'ok',
     isPinned: state.pinned,
     behindMs: isSilent || elected === null ? null : state.behindMs,
-    failoverAtMs: isCountingDown ? (heardAtMs ?? 0) + (failoverTimeoutMs ?? 0) - state.silentMs : null,
+    failoverAtMs: isCountingDown ? heardAtMs + (failoverTimeoutMs ?? 0) - state.silentMs : null,
     failoversIn24h: circumstances.failoverTimesMs.length,
   };
 }
@@ -73,8 +73,8 @@ export function judgePair(state: ClusterState, circumstances: Circumstances): Pa
 function absenceOf(state: ClusterState, { recordedEveryMs, relabeled, nowMs }: Circumstances): Problem | undefined {
   if (state.unheardMs !== null) return silence('silent', relabeled);
   // Dedup may have heard more since it stored the cluster, with pauses as long as that between its records.
-  const lives = [...state.replicas, { expectedStepMs: recordedEveryMs }];
-  const dueMs = aliveAtMs(state.receivedAtMs, state.replicas) + 2 * silentAfterMs(lives, recordedEveryMs);
+  const pauseMs = Math.max(recordedEveryMs, ...state.replicas.map(({ usualPauseMs }) => usualPauseMs));
+  const dueMs = aliveAtMs(state.receivedAtMs, state.replicas) + 2 * silentAfterMs(pauseMs, recordedEveryMs);
   return nowMs > dueMs ? { kind: 'unwatched' } : undefined;
 }
 
@@ -99,7 +99,7 @@ const REPORTED_BACKLOG_MS = 60_000;
 /** Once the elected replica sends the present again, a cluster is behind only by what dedup holds of it. */
 function backlog(state: ClusterState, { waitingSamples }: Circumstances): readonly Problem[] {
   const { behindMs: completeMs, heardAtMs, replicas } = state;
-  if (completeMs === null || (heardAtMs ?? 0) - completeMs < REPORTED_BACKLOG_MS) return [];
+  if (completeMs === null || heardAtMs - completeMs < REPORTED_BACKLOG_MS) return [];
   const lagMs = replicas.find(({ replica }) => replica === state.replica)?.lagMs ?? Infinity;
   if (waitingSamples === undefined || lagMs >= REPORTED_BACKLOG_MS / 2) return [{ kind: 'behind', completeMs }];
   // The state is from before the end of the wait.
@@ -188,14 +188,14 @@ function senderProblems({ replica, verdict, aheadMs }: ReplicaStatus): readonly 
 const OVERDUE_SHARE = 0.6;
 
 function isJustElected(state: ClusterState): boolean {
-  return (state.heardAtMs ?? 0) - (state.electedAtMs ?? 0) < quietLimitMs(state);
+  return state.heardAtMs - (state.electedAtMs ?? 0) < quietLimitMs(state);
 }
 
 function isOverdue(state: ClusterState): boolean {
   const { replicas, replica: elected, silentMs, failoverTimeoutMs } = state;
   // Just after an election, dedup may not have seen the replica's longest pause between requests. Only the failover
   // timeout then decides whether it is overdue.
-  const gapMs = isJustElected(state) ? 0 : (replicas.find(({ replica }) => replica === elected)?.longestGapMs ?? 0);
+  const gapMs = isJustElected(state) ? 0 : (replicas.find(({ replica }) => replica === elected)?.usualPauseMs ?? 0);
   return silentMs > Math.min(overdueAfterMs(gapMs), OVERDUE_SHARE * (failoverTimeoutMs ?? Infinity));
 }
 

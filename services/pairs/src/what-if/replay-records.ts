@@ -175,7 +175,7 @@ function sampleRecord(record: LogRecord, clockMs: number): ElectionInput {
   const decoded = decodeSamplesHeaders(record.headers);
   if (!decoded.ok) return 'unreadable';
   // The shards of a spread cluster follow its heartbeats.
-  return decoded.headers.shard === undefined ? judgedRecord(record, decoded.headers, clockMs) : undefined;
+  return decoded.headers.shard === undefined ? judgedRecord(decoded.headers, clockMs) : undefined;
 }
 
 function heartbeat(record: LogRecord, clockMs: number): ElectionInput {

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Report } from '@tandem/admin/terminal/output';
 import { printed, type WithJson } from '@tandem/admin/test/printed';
-import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { clusterKey, forgottenKey, forgottenRecord } from '@tandem/records';
@@ -10,7 +9,7 @@ import { clusterHistory } from '../../src/commands/history.ts';
 import { listClusters, type ListQuery } from '../../src/commands/list.ts';
 import { showCluster, type ShowQuery } from '../../src/commands/show.ts';
 import type { HistoryQuery } from '../../src/history/history.ts';
-import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from '../ha-log.ts';
+import { clusterOutput, electionOutput, emptyLog, storedReplica, T0, TOPICS } from '../ha-log.ts';
 
 const MINUTE = 60_000;
 const NOW = T0 + 3 * MINUTE;
@@ -62,10 +61,9 @@ describe('tandem ha list', () => {
     expect(notes).toEqual([]);
   });
 
-  it('hides forgotten clusters, including those still being read', async () => {
+  it('hides forgotten clusters', async () => {
     await log.append([
       { topic: TOPICS.clusters, partition: 0, key: forgottenKey('samples'), ...forgottenRecord.encode({ epoch: 7 }) },
-      clusterOutput({ cluster: 'gone', epoch: 0, replica: null, electedAtMs: null, receivedAtMs: null }),
       clusterOutput({ cluster: 'prod' }),
     ]);
     const { text, notes } = await list({ json: true });
@@ -163,8 +161,7 @@ describe('tandem ha show', () => {
   });
 
   it('shows the replicas’ health and the failover timeout', async () => {
-    const lagging = Object.assign(new ReplicaLife('b'), { lagMs: 90_000, upSamples: 10, downSamples: 5 });
-    const seen = { replica: 'b', lastRecordMs: T0, highTimestampMs: T0 - 90_000, health: lagging };
+    const seen = storedReplica('b', T0, { highMs: T0 - 90_000, lagMs: 90_000, upSamples: 10, downSamples: 5 });
     await log.append([clusterOutput({ heardAtMs: T0, replicas: [seen] })]);
     const { text } = await show('prod');
     expect(text).toMatch(/^failover timeout +30.0s$/m);

@@ -1,14 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Report } from '@tandem/admin/terminal/output';
 import { printed } from '@tandem/admin/test/printed';
-import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord } from '@tandem/log';
 import type { MemoryLog } from '@tandem/log/memory';
-import { agentKey, headersOf, type Sender, senderKey, senderRecord } from '@tandem/records';
+import { type Sender, senderKey, senderRecord } from '@tandem/records';
 
 import { listClusters as listClustersAnswer } from '../../src/commands/list.ts';
 import { showCluster as showClusterAnswer } from '../../src/commands/show.ts';
-import { clusterOutput, emptyLog, T0, TOPICS } from '../ha-log.ts';
+import { agentOutput, clusterOutput, emptyLog, storedReplica, T0, TOPICS } from '../ha-log.ts';
 
 const listClusters = printed(listClustersAnswer);
 const showCluster = printed(showClusterAnswer);
@@ -38,13 +37,8 @@ function senderOutput(over: Partial<Sender>): OutgoingRecord {
 describe('sender verdicts', () => {
   it('say that a standby is silent, although dedup’s last verdict on it is ok', async () => {
     const heard = { a: T0 + MINUTE, b: T0 };
-    const replicas = Object.entries(heard).map(([replica, lastRecordMs]) => ({
-      replica,
-      lastRecordMs,
-      highTimestampMs: lastRecordMs,
-      health: new ReplicaLife(replica),
-    }));
-    const verdicts = replicas.map(({ replica }) => ({ replica, verdict: 'ok', aheadMs: 0 }));
+    const replicas = Object.entries(heard).map(([replica, lastRecordMs]) => storedReplica(replica, lastRecordMs));
+    const verdicts = replicas.map(({ replica }) => ({ replica, verdict: 'ok', aheadMs: 0, lostTargets: 0 }));
     await log.append([clusterOutput({ heardAtMs: heard.a, replicas, verdicts })]);
     expect((await list()).text).toMatch(/ b: silent$/mu);
     expect((await show('prod')).text).toMatch(/^b .* silent$/mu);
@@ -54,13 +48,13 @@ describe('sender verdicts', () => {
   });
 
   it('are shown for a cluster’s replicas', async () => {
-    const seen = ['a', 'b', 'c'].map((replica) => ({
+    const seen = ['a', 'b', 'c'].map((replica) => storedReplica(replica, T0));
+    const verdict = (replica: string, said: string, aheadMs = 0) => ({
       replica,
-      lastRecordMs: T0,
-      highTimestampMs: T0,
-      health: new ReplicaLife(replica),
-    }));
-    const verdict = (replica: string, said: string, aheadMs = 0) => ({ replica, verdict: said, aheadMs });
+      verdict: said,
+      aheadMs,
+      lostTargets: 0,
+    });
     const some = [verdict('a', 'ok'), verdict('b', 'shared'), verdict('c', 'clock-ahead', 21_000)];
     await log.append([
       clusterOutput({ heardAtMs: T0, replicas: seen, verdicts: some }),
@@ -116,10 +110,7 @@ describe('sender verdicts', () => {
 });
 
 it('lists every single agent once, with the time of its last request', async () => {
-  const agent = (cluster: string, heardAtMs: number): OutgoingRecord => {
-    const record = senderOutput({ cluster, replica: null, heardAtMs });
-    return { ...record, key: agentKey('t', cluster), headers: { ...record.headers, ...headersOf({ agent: cluster }) } };
-  };
+  const agent = (cluster: string, heardAtMs: number): OutgoingRecord => agentOutput(cluster, { heardAtMs });
   const reported = senderOutput({ cluster: 'us', replica: null });
   await log.append([reported, agent('us', NOW), agent('eu', NOW), agent('silent', NOW - 60 * MINUTE)]);
   const verdict = 'replica-label-missing';

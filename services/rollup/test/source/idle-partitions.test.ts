@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { encodeWatermark, withPastWatermark } from '@tandem/records';
+import { encodeWatermark, withoutWatermark } from '@tandem/records';
 import { until } from '@tandem/testing';
 
 import { MINUTE, Pipeline, START_MS } from '../pipeline.ts';
@@ -56,7 +56,7 @@ describe('an idle partition', () => {
 
   test('is not waited for if it has inherited only watermarks from an earlier layout', async () => {
     const pipeline = new Pipeline(RULES, { ...TIMEOUTS, usedIdleAfterMs: Infinity });
-    const headers = withPastWatermark(encodeWatermark(START_MS));
+    const headers = withoutWatermark(encodeWatermark(START_MS));
     pipeline.storage.append([{ topic: 'deduped', partition: 2, key: null, value: null, headers }]);
     let minute = 0;
     const goOn = async (): Promise<boolean> => {

@@ -19,7 +19,7 @@ import {
   headersOf,
   shardKey,
   spreadOf,
-  withPastWatermark,
+  withoutWatermark,
 } from '@tandem/records';
 import { compressAs, type Group, inflate, type Sharding, split } from '@tandem/remote-write';
 
@@ -117,7 +117,7 @@ export async function carryCluster(move: MovedCluster, options: CarryOptions): P
           partition: partitionOf(key, partitions),
           key,
           value,
-          headers: id === 'deduped' ? { ...withPastWatermark(headers), [HEADER.kind]: CARRIED_KIND } : headers,
+          headers: id === 'deduped' ? { ...withoutWatermark(headers), [HEADER.kind]: CARRIED_KIND } : headers,
         };
       });
       await appendAll(to, carried);
@@ -187,7 +187,6 @@ export function partHeaders(
     maxTimestampMs,
     upSamples,
     downSamples,
-    snappyBytes: undefined,
     targets: undefined,
   };
   const replaced = new Set(Object.keys(own).map((key) => HEADER[key as keyof typeof own]));

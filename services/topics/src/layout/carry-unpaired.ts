@@ -10,7 +10,7 @@ import {
   singleClusterOf,
   singleKey,
   spreadOf,
-  withPastWatermark,
+  withoutWatermark,
 } from '@tandem/records';
 import { compressAs, encodingOf, type Group, inflate, split } from '@tandem/remote-write';
 
@@ -66,7 +66,7 @@ export async function carryUnpaired(
       partition: partitionOfBody(key, next.partitions),
       key,
       value: compressAs(encodingOf(record.value ?? body), body),
-      headers: { ...withPastWatermark(partHeaders(record, undefined, summary)), [HEADER.kind]: CARRIED_KIND },
+      headers: { ...withoutWatermark(partHeaders(record, undefined, summary)), [HEADER.kind]: CARRIED_KIND },
     }));
   for await (const records of readKeys(options.from, sourceOf(options), keys))
     await appendAll(options.log, records.flatMap(copiesOf));

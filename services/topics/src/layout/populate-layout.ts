@@ -13,8 +13,7 @@ import {
   type Cluster,
   clusterKey,
   clusterRecord,
-  headersOf,
-  readHeader,
+  agentRecord,
   forgottenRecord,
   isSettings,
   senderRecord,
@@ -149,11 +148,9 @@ function targetPartitions(
 ): readonly number[] {
   const { key, headers } = record;
   if (key === null || isSettings(headers) || forgottenRecord.is(headers)) return parts;
-  if (!senderRecord.is(headers)) return [partitionOf(key, partitions)];
-  const agent = readHeader(headers, 'agent');
-  const decoded = senderRecord.decode(record);
-  const isAgent = agent !== undefined && decoded.ok;
-  return [partitionOf(isAgent ? clusterKey(decoded.value.tenant, agent) : tenantPrefix(key), partitions)];
+  if (senderRecord.is(headers)) return [partitionOf(tenantPrefix(key), partitions)];
+  const agent = agentRecord.is(headers) ? agentRecord.decode(record) : undefined;
+  return [partitionOf(agent?.ok === true ? clusterKey(agent.value.tenant, agent.value.cluster) : key, partitions)];
 }
 
 /** Unpaired senders are partitioned like their tenant's metadata, whose key is a prefix of theirs. */
@@ -197,45 +194,26 @@ export function movedElection(
     ...decoded.value,
     shards: after,
     sourceOffset: beginOf(after > 1 ? 'heartbeats' : 'samples', partition) - 1,
-    // These refer to offsets in the old topic, which has been fully drained.
-    seams: [],
-    fills: [],
-    watch: null,
+    behindMs: null,
+    merge: null,
     replicas: replicas.map((entry) => ({
       ...entry,
       highTimestampMs: highs.get(entry.replica) ?? entry.highTimestampMs,
     })),
   };
   const shards = replica === null || after === 1 ? [] : Array.from({ length: after }, (_, shard) => shard);
-  const { value, headers } = clusterRecord.encode(moved);
-  const hosting = headersOf({
-    ownHeardAtMs: readHeader(record.headers, 'ownHeardAtMs'),
-    ownPausesMs: readHeader(record.headers, 'ownPausesMs'),
-    upAtMs: readHeader(record.headers, 'upAtMs'),
-    witness: readHeader(record.headers, 'witness'),
-  });
-  const emptyState = { seams: [], fills: [], watch: null, steps: [], atMs: null, waitingFromOffset: null };
   return [
-    { topic, partition, key, value, headers: { ...headers, ...hosting } },
+    { topic, partition, key, ...clusterRecord.encode(moved) },
     ...shards.map((shard): OutgoingRecord => {
       const recordKey = shardKey(tenant, cluster, shard);
       const targetPartition = partitionOf(recordKey, partitions);
       const sourceOffset = beginOf('samples', targetPartition) - 1;
-      const shardState = {
-        tenant,
-        cluster,
-        shard,
-        epoch,
-        replica,
-        sourceOffset,
-        doubtFromOffset: null,
-        doubtUntilMs: null,
-      };
+      const following = { tenant, cluster, shard, epoch, replica, sourceOffset };
       return {
         topic,
         partition: targetPartition,
         key: recordKey,
-        ...shardRecord.encode({ ...emptyState, ...shardState }),
+        ...shardRecord.encode({ ...following, waitingFromOffset: null, atMs: null, behindMs: null, merge: null }),
       };
     }),
   ];

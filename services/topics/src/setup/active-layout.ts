@@ -8,7 +8,7 @@ import {
   type RepartitionedLogOptions,
   type WriteObserver,
 } from '@tandem/log';
-import { bySeries, isUnpairedKey, partitionOfBody, withPastWatermark } from '@tandem/records';
+import { bySeries, isUnpairedKey, partitionOfBody, withoutWatermark } from '@tandem/records';
 import type { Component, Supervisor } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -53,7 +53,7 @@ const inheritAll: InheritanceFilter = (record) => record;
  */
 const inheritByKey: InheritanceFilter = (record, _from, { partition, partitions }) => {
   if (record.key !== null && partitionOfBody(record.key, partitions) !== partition) return undefined;
-  return { ...record, headers: withPastWatermark(record.headers) };
+  return { ...record, headers: withoutWatermark(record.headers) };
 };
 
 /** Readers filter the records of pairs themselves. Dedup would take another partition's unpaired samples as waiting. */

@@ -4,6 +4,7 @@ import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { clusterOutput } from '@tandem/pairs/test/ha-log';
 import {
   agentKey,
+  agentRecord,
   clusterKey,
   forgottenKey,
   forgottenRecord,
@@ -157,6 +158,8 @@ describe('adding partitions', () => {
     const log = await newLog();
     const clusters = Array.from({ length: 12 }, (_, index) => clusterKey('t', `c${index}`));
     const sender = senderRecord.encode({ tenant: 't', cluster: 'x', replica: null, sinceMs: 0, heardAtMs: 0 });
+    const times = { sinceMs: 0, heardAtMs: 0, pausesMs: [], upAtMs: null, unheardMs: null };
+    const agent = agentRecord.encode({ tenant: 't', cluster: 'x', standing: 'sending', ...times });
     const at = (partition: number, key: Uint8Array, more: Partial<OutgoingRecord> = {}): OutgoingRecord => {
       return { topic: topic('clusters'), partition, key, value: VALUE, ...more };
     };
@@ -165,10 +168,7 @@ describe('adding partitions', () => {
       at(0, settingsKey(), { headers: { [HEADER.kind]: 'settings' } }),
       at(1, forgottenKey('samples'), forgottenRecord.encode({ epoch: 7 })),
       at(partitionOf(tenantKey('t'), 2), senderKey('t', 'x', null), sender),
-      at(partitionOf(clusterKey('t', 'x'), 2), agentKey('t', 'x'), {
-        ...sender,
-        headers: { ...sender.headers, [HEADER.agent]: 'x' },
-      }),
+      at(partitionOf(clusterKey('t', 'x'), 2), agentKey('t', 'x'), agent),
       at(partitionOf(clusterKey('t', 'gone'), 2), clusterKey('t', 'gone')),
       at(partitionOf(clusterKey('t', 'gone'), 2), clusterKey('t', 'gone'), { value: null }),
     ]);

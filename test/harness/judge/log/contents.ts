@@ -7,16 +7,13 @@ import {
   type DedupedHeaders,
   type Election,
   electionRecord,
-  forgottenRecord,
+  HEADER,
   isBody,
-  isSettings,
   isWatermark,
   type Reject,
   rejectRecord,
   reservedClusterId,
   type SamplesHeaders,
-  senderRecord,
-  shardRecord,
   watermarkOf,
 } from '@tandem/records';
 
@@ -87,11 +84,9 @@ export async function readContents(log: Log, prefix: string): Promise<LogContent
   };
 }
 
-/** The topic also holds records for settings, shards, senders and forgotten clusters. */
+/** The topic's other records, such as settings and shards, have a kind. */
 function isOfCluster({ record }: PartitionRecord): boolean {
-  return (
-    !isSettings(record.headers) && ![shardRecord, senderRecord, forgottenRecord].some((kind) => kind.is(record.headers))
-  );
+  return !(HEADER.kind in record.headers);
 }
 
 function bodyRecord<H extends Pick<SamplesHeaders, 'protocol'>>(

@@ -56,11 +56,7 @@ export const DEDUPED_GROUPS = {
       TIME,
       'The oldest stale marker that waits and lies close to its series’ last sample.',
     ),
-    behindMs: header(
-      'behind-ts',
-      TIME,
-      'How far the in-order samples of a key with a backlog are complete. It is in `clusters` too.',
-    ),
+    behindMs: header('behind-ts', TIME, 'How far the in-order samples of a key with a backlog are complete.'),
     backlogEnds: header(
       'backlog-ends',
       FLAG,
@@ -70,13 +66,6 @@ export const DEDUPED_GROUPS = {
       'out-of-order',
       FLAG,
       'Each sample is older than the last one of its series, and was not emitted before. A record with `future` has it too.',
-    ),
-  }),
-  carried: group('A record that a partition of `deduped` inherits', ['commands'], {
-    pastWatermarkMs: header(
-      'past-watermark',
-      TIME,
-      'The watermark that it had before, which does not hold in this partition.',
     ),
   }),
 };

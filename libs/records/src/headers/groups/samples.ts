@@ -24,7 +24,7 @@ export const SAMPLES_GROUPS = {
     ),
     receivedAtMs: header('received-at', TIME, 'When the request arrived, by ingest’s clock.'),
   }),
-  agent: group('A record about a single agent in `samples`, `deduped` or `clusters`', ['ingest', 'dedup'], {
+  agent: group('A record about a single agent in `samples` or `deduped`', ['ingest', 'dedup'], {
     agent: header(
       'agent',
       TEXT,
@@ -35,7 +35,7 @@ export const SAMPLES_GROUPS = {
     agentNews: header(
       'agent-news',
       keyIn(AGENT_NEWS),
-      '`up` if the request has one, `leaving` if it has only markers. `ended` and `retired` end the clock. Dedup ignores `shared` and `removed`, which only earlier releases write.',
+      '`up` if the request has one, `leaving` if it has only markers. `ended` and `retired` end the clock.',
     ),
     agentIsListed: header(
       'agent-listed',
@@ -73,11 +73,6 @@ export const SAMPLES_GROUPS = {
       'The sender’s requests may overtake each other. Only earlier releases write it.',
     ),
     overLimit: header('over-limit', NUMBER, 'The samples that a series limit has removed from the body.'),
-    snappyBytes: header(
-      'snappy-bytes',
-      NUMBER,
-      'The size that a compact value had as snappy, by which a repeated request is known.',
-    ),
     targets: header(
       'targets',
       TEXT,

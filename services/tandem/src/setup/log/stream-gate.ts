@@ -1,7 +1,7 @@
 import { defined } from '@tandem/admin/defined';
 import { describeDifferences, describeMismatches } from '@tandem/admin/log/topic-problems';
 import { type Log, LogError, type LogRecord, partitionOf, type TopicDifference, type TopicSettings } from '@tandem/log';
-import { forgottenRecord, isSettings, senderRecord } from '@tandem/records';
+import { HEADER, shardRecord } from '@tandem/records';
 import { TandemError } from '@tandem/runtime/errors';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
@@ -135,7 +135,7 @@ async function misplacedCluster(
   return undefined;
 }
 
-/** Records of settings, senders and forgotten clusters are not partitioned by their key. */
+/** Only the records of clusters and shards are partitioned by their key. */
 function isClusterRecord({ headers, value }: LogRecord): boolean {
-  return value !== null && !isSettings(headers) && !senderRecord.is(headers) && !forgottenRecord.is(headers);
+  return value !== null && (!(HEADER.kind in headers) || shardRecord.is(headers));
 }

@@ -1,24 +1,26 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Instance } from '@tandem/admin/status/instances';
 import { instanceOf, NOW_MS } from '@tandem/admin/test/reports';
-import { ReplicaLife } from '@tandem/dedup/election';
 import type { OutgoingRecord, RecordReader } from '@tandem/log';
 import { PairsReader, type PairsSnapshot } from '@tandem/pairs';
-import { clusterOutput, electionOutput, emptyLog, T0, TOPICS } from '@tandem/pairs/test/ha-log';
-import { agentKey, type Cluster, headersOf, senderRecord } from '@tandem/records';
+import {
+  agentOutput,
+  clusterOutput,
+  electionOutput,
+  emptyLog,
+  storedReplica,
+  T0,
+  TOPICS,
+} from '@tandem/pairs/test/ha-log';
+import { type Cluster, clusterRecord, senderRecord } from '@tandem/records';
 
 import { Site } from '../senders/site.ts';
 
 const NOW = T0 + 600_000;
 const { signal } = new AbortController();
 
-function replica(name: string, lastRecordMs = NOW, stepsMs: number[] = []): Cluster['replicas'][number] {
-  return {
-    replica: name,
-    lastRecordMs,
-    highTimestampMs: lastRecordMs,
-    health: Object.assign(new ReplicaLife(name), { gapsMs: [5000], stepsMs }),
-  };
+function replica(name: string, lastRecordMs = NOW, pausesMs = [5000]): Cluster['replicas'][number] {
+  return storedReplica(name, lastRecordMs, { pausesMs });
 }
 
 function pair(over: Partial<Cluster> = {}): OutgoingRecord {
@@ -41,15 +43,18 @@ async function read(
 }
 
 const verdicts = ({ pairs }: PairsSnapshot): string[] => pairs.flatMap((one) => one.findings.map((f) => f.verdict));
-const unheard = (record: OutgoingRecord): OutgoingRecord => ({
-  ...record,
-  headers: { ...record.headers, ...headersOf({ unheardMs: 60_000 }) },
-});
+function unheard(record: OutgoingRecord): OutgoingRecord {
+  const decoded = clusterRecord.decode({ value: record.value, headers: {} });
+  if (!decoded.ok) throw new Error(decoded.problem);
+  return clusterOutput({ ...decoded.value, unheardMs: 60_000 });
+}
 const pods = (first: string, second: string): Partial<Cluster> => ({
   replica: first,
   replicas: [replica(first), replica(second)],
 });
-const judged = (verdict: string): Partial<Cluster> => ({ verdicts: [{ replica: 'b', verdict, aheadMs: 7000 }] });
+const judged = (verdict: string): Partial<Cluster> => ({
+  verdicts: [{ replica: 'b', verdict, aheadMs: 7000, lostTargets: 0 }],
+});
 
 describe('the reader of pairs', () => {
   it.each<[string, OutgoingRecord[]]>([
@@ -87,9 +92,7 @@ describe('the reader of pairs', () => {
   });
 
   it('says how far a cluster that is behind is complete, until it falls silent', async () => {
-    const behind = (behindMs: number): OutgoingRecord[] => [
-      { ...pair(), headers: { ...pair().headers, ...headersOf({ behindMs }) } },
-    ];
+    const behind = (behindMs: number): OutgoingRecord[] => [pair({ behindMs })];
     expect((await read(behind(T0))).findings.map(({ problem }) => problem)).toEqual([
       `Cluster t/prod has fallen behind, and is complete up to ${new Date(T0).toISOString()}.`,
     ]);
@@ -105,13 +108,13 @@ describe('the reader of pairs', () => {
     'does not take what dedup holds for a backlog that is still being sent: %i, %i',
     async (newestMs, value, expected) => {
       const own = replica('a');
-      const record = pair({
+      const behind = pair({
+        behindMs: T0,
         replicas: [
           { ...own, highTimestampMs: newestMs, health: { ...own.health, lagMs: NOW - newestMs } },
           replica('b'),
         ],
       });
-      const behind = { ...record, headers: { ...record.headers, ...headersOf({ behindMs: T0 }) } };
       const holds = { tandem_dedup_cluster_waiting_samples: [{ labels: { user: 't', cluster: 'prod' }, value }] };
       expect(verdicts(await read([behind], NOW, [instanceOf(holds)]))).toEqual(expected);
     },
@@ -249,23 +252,8 @@ describe('the reader of pairs', () => {
   });
 
   it('names a single agent only while it is silent, or shares its cluster with a pair', async () => {
-    const agent = (cluster: string, unheardMs?: number): OutgoingRecord => {
-      const { value, headers } = senderRecord.encode({
-        tenant: 't',
-        cluster,
-        replica: null,
-        sinceMs: T0,
-        heardAtMs: NOW,
-      });
-      const clock = headersOf({ agent: cluster, unheardMs });
-      return {
-        topic: TOPICS.clusters,
-        partition: 0,
-        key: agentKey('t', cluster),
-        value,
-        headers: { ...headers, ...clock },
-      };
-    };
+    const agent = (cluster: string, unheardMs: number | null = null): OutgoingRecord =>
+      agentOutput(cluster, { heardAtMs: NOW, unheardMs });
     const lacking = (cluster: string): OutgoingRecord => ({
       topic: TOPICS.clusters,
       partition: 0,
