@@ -20,7 +20,19 @@ import { contents } from './contents.ts';
 const TIMEOUT_MS = 300_000;
 const PART = { stage: 'source', layout: 0, partition: 1, writer: 'rollup', level: 0, fromMs: 0, keepMs: 1, records: 2 };
 
-const REGISTRY = [{ id: 'store', name: 'store', store: 's', host: '', isRemoved: false, startFrom: '', startMs: 0 }];
+const REGISTRY = [
+  {
+    id: 'store',
+    name: 'store',
+    store: 's',
+    host: '',
+    place: '',
+    address: '',
+    isRemoved: false,
+    startFrom: '',
+    startMs: 0,
+  },
+];
 
 const describeWith = await requires(kafka);
 
