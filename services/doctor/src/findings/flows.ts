@@ -219,6 +219,10 @@ function absenceFinding({ instances }: Facts, service: StreamService): Finding {
   const ifRunning = 'If it runs, check its /-/ready, its version, and that it may write the topic instances.';
   const ups = instances.filter(({ report }) => report.services.includes('ingest') && report.services.includes('dedup'));
   if (ups.length === 0) return failing(problem, `Start "tandem ${service}". ${ifRunning}`);
+  const refused = seriesOf(ups, 'tandem_config_refused_at_start', { files: 'rules', runs: 'nothing' });
+  if (service === 'rollup' && refused.length > 0) {
+    return failing(problem, 'Fix what "tandem check config" reports about the rule files, and reload.');
+  }
   if (ups.some(({ isSilent }) => !isSilent)) {
     return failing(problem, `Restart "tandem up" with this configuration, so that it runs ${service} too.`);
   }

@@ -349,3 +349,10 @@ test.each([
 test('a "tandem up" that runs without its rules is to be restarted', () => {
   expect(judge({ config: ONLY_RULES }).findings[0]?.remedy).toMatch(/^Restart "tandem up"/u);
 });
+
+test('a "tandem up" that has refused its rule files is to be reloaded, and not restarted', () => {
+  const refused = running({ tandem_config_refused_at_start: [{ labels: { files: 'rules', runs: 'nothing' } }] });
+  const { findings } = judge({ ...refused, config: ONLY_RULES });
+  expect(findings[0]?.problem).toBe('No instance of rollup is running, so no rules are evaluated.');
+  expect(findings.filter(({ remedy }) => !remedy.endsWith('and reload.'))).toEqual([]);
+});
