@@ -23,7 +23,7 @@ import { type ClusterElections, DAY_MS, RecentElections } from './recent-electio
 export interface PairsSnapshot {
   /** Sorted by tenant, then by cluster. */
   readonly pairs: readonly Pair[];
-  /** Replicas that are gone do not count. */
+  /** Only replicas that are still heard count. */
   readonly counts: { readonly clusters: number; readonly replicas: number; readonly failoversIn24h: number };
   /** The number of further clusters, which have only senders without a replica label. */
   readonly agents: number;
@@ -200,7 +200,7 @@ function judgeAll(
   ];
   const counts = {
     clusters: pairs.length,
-    replicas: pairs.flatMap(({ replicas }) => replicas).filter(({ role }) => role !== 'gone').length,
+    replicas: pairs.flatMap(heardReplicas).length,
     failoversIn24h: pairs.reduce((sum, { failoversIn24h }) => sum + failoversIn24h, 0),
   };
   return {
@@ -234,4 +234,12 @@ function unreadableFindings(count: number): readonly Finding[] {
   if (count === 0) return [];
   const problem = `This version cannot read the state of ${counted(count, 'cluster')}.`;
   return [{ health: 'warning', problem, remedy: 'Run the same version of Tandem here as dedup does.' }];
+}
+
+/** Nothing of a cluster with one of these verdicts reaches dedup, although a replica may remain elected. */
+const UNHEARD_VERDICTS = new Set(['silent', 'vacant', 'unwatched', 'relabeled']);
+
+function heardReplicas({ replicas, findings }: Pair): Pair['replicas'] {
+  if (findings.some(({ verdict }) => UNHEARD_VERDICTS.has(verdict))) return [];
+  return replicas.filter(({ role }) => role !== 'gone');
 }

@@ -211,6 +211,11 @@ describe('the reader of pairs', () => {
     expect(scores(await read([pair()], NOW + 600_000))).toEqual([null, null]);
   });
 
+  it('counts no replica of a pair that is silent, not even the elected one', async () => {
+    const { counts } = await read([unheard(pair({ cluster: 'dead' })), pair()]);
+    expect(counts).toMatchObject({ clusters: 2, replicas: 2 });
+  });
+
   it('counts down from the silence that dedup has counted', async () => {
     expect((await read([pair({ silentMs: 12_000 })])).pairs[0]?.failoverAtMs).toBe(NOW + 18_000);
   });
