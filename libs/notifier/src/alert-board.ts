@@ -237,7 +237,7 @@ export class AlertBoard {
     const lanes = this.#groups.get(id) ?? new Map<string | undefined, AnnouncedAlerts>();
     this.#groups.set(id, lanes);
     if (lanes.size === 0) entryOf(this.#idsByTenant, tenant, () => new Set()).add(id);
-    // A reload or an upgrade may have given the group the other kind of lanes. Its alerts go on.
+    // A reload may have given the group the other kind of lanes. Its alerts go on.
     const whole = cluster === undefined ? undefined : lanes.get(undefined);
     const isRegrouped = whole !== undefined || (cluster === undefined && lanes.size > 0 && !lanes.has(undefined));
     if (isRegrouped) lanes.clear();

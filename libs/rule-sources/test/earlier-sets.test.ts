@@ -2,10 +2,9 @@ import { createHash } from 'node:crypto';
 
 import { beforeEach, expect, test } from '@jest/globals';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { ruleSetRecord } from '@tandem/records';
+import { type RuleSet, ruleSetRecord } from '@tandem/records';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import type { StoredSet } from '../src/sets/rule-set.ts';
 import { StoredSets } from '../src/sets/stored-sets.ts';
 
 const TOPIC = 'rule-sets';
@@ -27,8 +26,8 @@ async function load(): Promise<StoredSets> {
 
 /** @param texts by the names of their sets. One without a text is removed. */
 async function change(texts: Readonly<Record<string, string | undefined>>): Promise<void> {
-  const setOf = (name: string, text: string): StoredSet => {
-    return { name, origin: 'test', tenant: null, isPerCluster: false, text, problem: null };
+  const setOf = (name: string, text: string): RuleSet => {
+    return { name, origin: 'test', tenant: null, isPerCluster: false, text, problem: null, storedNames: {} };
   };
   const changed = Object.entries(texts).map(
     ([name, text]) => [name, text === undefined ? text : setOf(name, text)] as const,

@@ -4,7 +4,7 @@ import type { RuleSet } from '@tandem/records';
 import { type Listing, wantedSets } from '../src/sets/rule-set.ts';
 
 const FILE = { name: 'a:/rules/x.yml', tenant: 'a', isPerCluster: false, problem: null };
-const STORED: RuleSet = { ...FILE, origin: 'a:/rules/*', text: 'good' };
+const STORED: RuleSet = { ...FILE, origin: 'a:/rules/*', text: 'good', storedNames: {} };
 const PATTERN = { origin: STORED.origin, tenant: 'a' };
 const listed = (...texts: string[]): Listing => ({
   ...PATTERN,

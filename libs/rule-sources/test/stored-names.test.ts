@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
+import type { RuleSet } from '@tandem/records';
 import { readRuleFile } from '@tandem/rules/files';
 import type { RuleGroup } from '@tandem/rules/planning';
 
 import { continueNames, type NamedGroup, type StoredNames, withStoredName } from '../src/config/stored-names.ts';
 import { withNamesAfter } from '../src/sets/keeper.ts';
-import type { StoredSet } from '../src/sets/rule-set.ts';
 
 /** The metrics that each group records, by its `file;name`. */
 type Version = Readonly<Record<string, string>>;
@@ -53,11 +53,13 @@ test.each<[string, readonly Version[], readonly string[]]>([
 
 const TEXT = JSON.stringify({ groups: [{ name: 'g', rules: [{ record: 'x', expr: 'up' }] }] });
 
-function setsOf(tenant: string, name: string): ReadonlyMap<string, StoredSet> {
-  return new Map([[name, { name, tenant, origin: '*', isPerCluster: false, text: TEXT, problem: null }]]);
+function setsOf(tenant: string, name: string): ReadonlyMap<string, RuleSet> {
+  return new Map([
+    [name, { name, tenant, origin: '*', isPerCluster: false, text: TEXT, problem: null, storedNames: {} }],
+  ]);
 }
 
-function groupsOf(sets: readonly StoredSet[]): readonly RuleGroup[] {
+function groupsOf(sets: readonly RuleSet[]): readonly RuleGroup[] {
   return sets.flatMap(({ name, text, storedNames }) => {
     const read = readRuleFile(text ?? '', name, { intervalMs: 60_000, queryOffsetMs: 0, withAlerting: true });
     return read.ok ? read.groups.map((group) => withStoredName(group, storedNames)) : [];

@@ -2,7 +2,6 @@
 
 export {
   isLong,
-  KEY_LENGTH,
   readsPast,
   type RuleReads,
   shortKeyOf,

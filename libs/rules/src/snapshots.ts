@@ -18,7 +18,7 @@ type EncodedAlert = EncodedRule['alerts'][number];
 const PIECE_BYTES = 400_000;
 const MAX_DECODED_BYTES = 8 * 2 ** 20;
 
-/** A release without lanes passes over the snapshots of this kind, and follows their summaries. */
+/** The kind of a snapshot of one cluster's lane. */
 const CLUSTER_KIND = 'cluster-alerts';
 const SUMMARY = 'all';
 

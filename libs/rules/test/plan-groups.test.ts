@@ -39,7 +39,7 @@ describe('the identity of a group', () => {
     expect(idOf(groupOf('first', { 'first:sum': 'sum(x)', other: 'max(x)' }), reader)).toBe(before);
   });
 
-  test('is the one that earlier releases stored, unless the group uses the history', () => {
+  test('is the one that logs have stored, unless the group uses the history', () => {
     const settings = { intervalMs: 30_000, evaluationOffsetMs: 7, queryOffsetMs: 5, limit: 9 };
     const set = groupOf('set', { d: 'max(y offset 1m)' }, settings);
     const { groups } = plan(

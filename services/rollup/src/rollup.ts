@@ -13,10 +13,9 @@ import type { Instruments, Logger, Metrics } from '@tandem/runtime/telemetry';
 
 import { readCommonPositions } from './checkpoint/read.ts';
 import { hasLongWindows, type SharedParts } from './long-windows/long-windows.ts';
-import { PartIndex, SAVED_STAGE } from './long-windows/part-index.ts';
+import { PartIndex, SAVED_STAGE, storedBytes } from './long-windows/part-index.ts';
 import { trimParts } from './long-windows/part-trimmer.ts';
 import type { SeriesLayout } from './long-windows/series-owner.ts';
-import { storedBytes } from './long-windows/stored-bytes.ts';
 import { FailureLog } from './merge/failure-log.ts';
 import type { MergeObserver } from './merge/merge-observer.ts';
 import { MergePartition } from './merge/merge-partition.ts';

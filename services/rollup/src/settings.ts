@@ -41,8 +41,6 @@ export interface RollupSettings {
   readonly stalledAfterMs?: number | undefined;
   /** Limits on evaluations that are waiting for partials. */
   readonly pending: PendingLimits;
-  /** How long the log keeps samples. */
-  readonly retentionMs?: number;
   /** The size above which long windows lose their oldest parts. */
   readonly windowsMaxBytes?: number | undefined;
   /** The maximum decompressed body size. */

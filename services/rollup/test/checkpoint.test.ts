@@ -1,72 +1,56 @@
-import { describe, expect, test } from '@jest/globals';
-import { rollupProgressRecord } from '@tandem/records';
+import { expect, test } from '@jest/globals';
+import type { Position } from '@tandem/rules/lanes';
 
-import type { Checkpoint } from '../src/checkpoint/checkpoint.ts';
+import type { Checkpoint, StoredCheckpoint } from '../src/checkpoint/checkpoint.ts';
 import { decodeCheckpoint, encodeCheckpoint, NO_CHECKPOINT } from '../src/checkpoint/format.ts';
 
 const ID = 'rules.yml;api;1f';
-const BARE = rollupProgressRecord.encode({ groups: {} });
 
-/** The texts are what released versions write and read. A new field gets a row. */
-const FIELDS: readonly (readonly [name: string, text: string, field: Partial<Checkpoint>])[] = [
-  ['alerts', '[["rules.yml;api",60000]]', { snapshotsMs: new Map([['rules.yml;api', 60_000]]) }],
-  ['added-groups', 'rules.yml%3Bnew+one=120000', { addedMs: new Map([['rules.yml;new one', 120_000]]) }],
-  ['went-back', '17:59999', { wentBack: { offset: 17, timeMs: 59_999 } }],
-  ['begun', '0:', { begunMs: new Map() }],
+function roundTrip(fields: Partial<Checkpoint>, writtenAtMs?: number): StoredCheckpoint {
+  const record = encodeCheckpoint({ ...NO_CHECKPOINT, ...fields }, writtenAtMs);
+  expect(record.value?.length).toBeLessThan(400_000);
+  return decodeCheckpoint({ ...record, timestampMs: 5 });
+}
+
+function behindAt(times: Readonly<Record<string, number>>): Position {
+  return { atMs: 120_000, behind: new Map(Object.entries(times)) };
+}
+
+test.each<[string, Partial<Checkpoint>]>([
   [
-    'begun',
-    '0:aaaaaabbbbbb,60000:cccccc',
+    'its positions',
     {
-      begunMs: new Map([
-        ['aaaaaa', -Infinity],
-        ['bbbbbb', -Infinity],
-        ['cccccc', 60_000],
+      positions: new Map([
+        [ID, behindAt({ a: 0, b: 60_000, c: 0 })],
+        ['x;y;2', behindAt({ b: 0 })],
       ]),
     },
   ],
-  [
-    'silent-tenants',
-    'default:10:20,a%3Ab:10:10',
-    {
-      silentTenants: [
-        { tenant: 'default', firstMs: 10, lastMs: 20 },
-        { tenant: 'a:b', firstMs: 10, lastMs: 10 },
-      ],
-    },
-  ],
-  [
-    'waits',
-    `{"${ID}":[["a","watermark","eu"]]}`,
-    { waits: new Map([[ID, [{ lane: 'a', reason: 'watermark', cluster: 'eu' }]]]) },
-  ],
-];
-
-describe.each(FIELDS)('the header %s with the text %s', (name, text, field) => {
-  const headers = { ...BARE.headers, [name]: text };
-
-  test('is written, and no other', () => {
-    expect(encodeCheckpoint({ ...NO_CHECKPOINT, ...field }).headers).toEqual(headers);
-  });
-
-  test('is read', () => {
-    const read = decodeCheckpoint({ value: BARE.value, headers, timestampMs: 5 });
-    expect(read).toEqual({ ...NO_CHECKPOINT, ...field, writtenAtMs: 5 });
-  });
+  ['the times of its snapshots', { snapshotsMs: new Map([['rules.yml;api', 60_000]]) }],
+  ['its added groups', { addedMs: new Map([['rules.yml;new one', 120_000]]) }],
+  ['where it went back', { wentBack: { offset: 17, timeMs: 59_999 } }],
+  ['that nothing has begun', { begunMs: new Map() }],
+  ['its beginnings', { begunMs: new Map(Object.entries({ aaaaaa: -Infinity, bbbbbb: 60_000, cccccc: -Infinity })) }],
+  ['its silent tenants', { silentTenants: [{ tenant: 'a:b', firstMs: 10, lastMs: 20 }] }],
+  ['its waits', { waits: new Map([[ID, [{ lane: 'a', reason: 'watermark', cluster: 'eu' }]]]) }],
+])('a checkpoint keeps %s', (_, fields) => {
+  expect(roundTrip(fields)).toEqual({ ...NO_CHECKPOINT, ...fields, writtenAtMs: 5 });
 });
 
-test('a release without lanes sees the slowest lane, and a later one all of them', () => {
-  const positions = new Map([[ID, { atMs: 120_000, behind: new Map([['slow', 60_000]]) }]]);
-  const record = { ...encodeCheckpoint({ ...NO_CHECKPOINT, positions }), timestampMs: 5 };
-  expect(rollupProgressRecord.decode(record)).toMatchObject({ value: { groups: { [ID]: 60_000 } } });
-  expect(decodeCheckpoint(record).positions).toEqual(positions);
+test('a copy has the time of its original', () => {
+  expect(roundTrip({}, 3).writtenAtMs).toBe(3);
+});
+
+test('500 groups that wait for the same 1,000 clusters fit into a record', () => {
+  const position = behindAt(Object.fromEntries(Array.from({ length: 1000 }, (_, at) => [`t\n${at}`, 0])));
+  const positions = new Map(Array.from({ length: 500 }, (_, at) => [`f;g;${at}`, position]));
+  expect(roundTrip({ positions }).positions.get('f;g;499')).toEqual(position);
 });
 
 test('silent tenants that do not fit into a record are left out, the last ones first', () => {
   const silentTenants = Array.from({ length: 50_000 }, (_, at) => ({ tenant: `t${at}`, firstMs: 1, lastMs: 2 }));
-  const record = { ...encodeCheckpoint({ ...NO_CHECKPOINT, silentTenants }), timestampMs: 5 };
-  const read = decodeCheckpoint(record).silentTenants;
-  expect(JSON.stringify(record.headers).length).toBeLessThan(300_000);
-  expect(read.length).toBeGreaterThan(20_000);
+  const read = roundTrip({ silentTenants }).silentTenants;
+  expect(read.length).toBeGreaterThan(10_000);
   expect(read).toEqual(silentTenants.slice(0, read.length));
 });
 

@@ -3,7 +3,6 @@ import type { SeriesInput } from '@tandem/remote-write';
 import { spanAt } from '@tandem/rules/parts';
 import { delay, Random, testSeed, until } from '@tandem/testing';
 
-import { storedBytes } from '../src/long-windows/stored-bytes.ts';
 import { MINUTE, PARTITIONS, Pipeline, type RecordedValues, SETTINGS, START_MS } from './pipeline.ts';
 
 const HOUR = 60 * MINUTE;
@@ -317,12 +316,6 @@ describe('windows that are kept in the log', () => {
       await pipeline.endAll();
     }
     expect(Number([...pipeline.recorded().values()].flat().at(-1))).toBeLessThan(10);
-  });
-
-  test('count an earlier version’s parts like those whose size is known', () => {
-    const known = { stage: 'source', level: 0, records: 2, bytes: 600 };
-    const older = { stage: 'source', level: 0, records: 5 };
-    expect(storedBytes([known, older, { ...older, level: 1 }])).toBe(2100);
   });
 });
 

@@ -1,15 +1,12 @@
 // The oracle is the same service on the same samples, with all the memory that it wants.
 import { afterEach, expect, test } from '@jest/globals';
-import { HEADER } from '@tandem/records';
 import type { SeriesInput } from '@tandem/remote-write';
 import { RulesMemory } from '@tandem/rules/budget';
 import { MergeRules } from '@tandem/rules/merge';
-import { lackOf } from '@tandem/rules/reads';
 import { MemoryBudget } from '@tandem/runtime/memory';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { untilPasses } from '@tandem/testing';
 
-import { LOSSES } from '../src/records/losses.ts';
 import { snapshotsIn, summaryOf } from './alerting/alerting-pipeline.ts';
 import { MINUTE, PARTITIONS, Pipeline, planOf, START_MS } from './pipeline.ts';
 
@@ -146,21 +143,6 @@ test('the stale markers that end an explosion do not make a rule give way once m
   await send(7, 13);
   expectNothingWrong();
   expect(gapsIn(/shop/u)).toEqual([4, 5, 6, 7]);
-});
-
-test('a merge stage of 0.5.0, which knows losses but no marks, is told of a loss in that cluster', async () => {
-  await start({ paths: BY_PATH }, true);
-  await send(0, 3);
-  await send(4, 4, ORDERS);
-  const [planned] = limited.groups;
-  for (let partition = 0; partition < PARTITIONS; partition++) {
-    const { records } = limited.storage.partition('partials', partition);
-    const losses = records.flatMap(({ headers }) => LOSSES.parse(JSON.parse(headers[HEADER.lost] ?? '[]')));
-    const lacks = planned?.rules.flatMap((rule) =>
-      losses.map((loss) => [loss.of?.cluster, lackOf(planned, rule, loss, START_MS + 4 * MINUTE)?.of]),
-    );
-    expect(lacks).toEqual([['shop', 'samples']]);
-  }
 });
 
 test('a rule over all clusters records no sum that lacks one, in any partition and across a restart', async () => {

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 
 import { type Log, partitionOf, physicalTopicName, type TopicId, topicName } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
-import { type Cluster, clusterKey, clusterRecord, isBody, rollupProgressRecord } from '@tandem/records';
+import { type Cluster, clusterKey, clusterRecord, isBody } from '@tandem/records';
 import { createTopics, runTandem, until } from '@tandem/testing';
 
 import { decodeBody } from '../../harness/data/decode-body.ts';
 import { type Backend, type BackendSource, PARTITIONS } from '../../harness/stage/backend.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import { launchPipeline, type Pipeline } from '../../harness/stage/pipeline.ts';
-import { committedOffsets, readTopic } from '../../harness/stage/topics.ts';
+import { committedOffsets, readTopic, recordedTimesIn } from '../../harness/stage/topics.ts';
 import { RUN_TIMEOUT_MS } from '../run.ts';
 import { type Destination, type FedSeries, recordsOfStep, STEP_MS, TENANT, watermarks } from './feed.ts';
 import { CLUSTERS, type Results, RULES, SERIES } from './rules.ts';
@@ -128,9 +128,7 @@ export class Stage {
       const done = new Set<number>();
       const topic = physicalTopicName(this.topic('rollups'), this.#layout.version);
       for await (const { partition, record } of readTopic(this.log, topic)) {
-        const progress = rollupProgressRecord.decode(record);
-        const times = progress.ok ? Object.values(progress.value.groups) : [];
-        if (times.includes(this.#timeOf(this.steps - 1))) done.add(partition);
+        if (recordedTimesIn(record)?.includes(this.#timeOf(this.steps - 1)) === true) done.add(partition);
       }
       return done.size === PARTITIONS;
     };
@@ -168,7 +166,13 @@ export class Stage {
     const topic = physicalTopicName(this.topic('clusters'), this.#layout.version);
     const clusters = CLUSTERS.filter((cluster) => cluster !== '').map((cluster) => {
       const key = clusterKey(TENANT, cluster);
-      const times = { electedAtMs: 0, receivedAtMs: Date.now(), failoverTimeoutMs: 30_000, fromTimestampMs: null };
+      const times = {
+        electedAtMs: 0,
+        heardAtMs: Date.now(),
+        receivedAtMs: Date.now(),
+        failoverTimeoutMs: 30_000,
+        fromTimestampMs: null,
+      };
       const state = { epoch: 1, replica: 'a', sourceOffset: 0, shards: this.#layout.shards[cluster] ?? 1 };
       // Fields with a schema default can be omitted.
       const fields: object = { tenant: TENANT, cluster, ...times, ...state };

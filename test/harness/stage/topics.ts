@@ -65,8 +65,8 @@ export class RollupProgress {
   /** The newest evaluation that every partition of `rollups` has. */
   recordedMs(): Promise<number> {
     return this.#least('rollups', (record) => {
-      const progress = rollupProgressRecord.decode(record);
-      return progress.ok ? Math.min(...Object.values(progress.value.groups)) : -Infinity;
+      const times = recordedTimesIn(record);
+      return times === undefined ? -Infinity : Math.min(...times);
     });
   }
 
@@ -122,4 +122,12 @@ function keep(samples: Map<string, Sample[]>, series: readonly SentSeries[]): vo
     samples.set(key, known);
     known.push(...own.filter(({ value }) => !Number.isNaN(value)));
   }
+}
+
+/** Returns the last tick of each group's slowest lane, if the record is a checkpoint of rollup. */
+export function recordedTimesIn(record: LogRecord): readonly number[] | undefined {
+  const progress = rollupProgressRecord.decode(record);
+  if (!progress.ok) return undefined;
+  const positions = Object.values(progress.value.groups);
+  return positions.map(({ atMs, behind }) => Math.min(atMs, ...behind.map(({ timeMs }) => timeMs)));
 }

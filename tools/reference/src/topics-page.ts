@@ -1,6 +1,5 @@
 import { type TopicId, topicSettings } from '@tandem/log';
 import { HEADER_GROUPS, type HeaderGroup } from '@tandem/records';
-import { CHECKPOINT_HEADERS } from '@tandem/rollup';
 import { formatDuration, formatSize } from '@tandem/runtime/config';
 
 import { code, type Page, page, table } from './markdown.ts';
@@ -13,7 +12,6 @@ export function topicsPage(): Page {
     const retention = retentionMs === undefined ? '' : formatDuration(retentionMs);
     return [code(name), usual.key, valueOf(usual), policy, retention, formatSize(maxRecordBytes)];
   });
-  const progress = { ...HEADER_GROUPS.progress, headers: { ...CHECKPOINT_HEADERS, ...HEADER_GROUPS.progress.headers } };
   return page('topics', 'Topics', [
     'Topic names are prefixed with `stream.kafka.topic_prefix` (`tandem.`). A record’s timestamp is its log append time.\n' +
       'A value that links to a schema is Avro.\n',
@@ -22,7 +20,7 @@ export function topicsPage(): Page {
     ...settings.flatMap(({ name }) => othersOf(name as TopicId)),
     '## Headers\n',
     'Times are Unix milliseconds.\n',
-    ...Object.values<HeaderGroup>({ ...HEADER_GROUPS, progress }).flatMap(headersIn),
+    ...Object.values<HeaderGroup>(HEADER_GROUPS).flatMap(headersIn),
   ]);
 }
 

@@ -870,15 +870,7 @@ export const NOTIFICATION_ENTRY = stored('NotificationEntry', '5888ac6670ee027b'
  * group.
  */
 export interface Parts extends TypeOf<typeof PARTS> {}
-export const PARTS = stored('Parts', '5992ec7ba6d9873d', {
-  /** Identity of the rule group: its file, its name and a hash of its computation. */
-  group: string,
-  /** Partition of deduped. */
-  source: int,
-  /** Time of the evaluation, Unix ms. */
-  timeMs: long,
-  /** Whether another record of the same source and time follows. */
-  isOpen: boolean,
+export const PARTS = stored('Parts', '5ff5a3415f38a25a', {
   /** Tenants with results. */
   tenants: array(
     record('TenantParts', {
@@ -908,6 +900,72 @@ export const PARTS = stored('Parts', '5992ec7ba6d9873d', {
               histograms: int,
             }),
           ),
+        }),
+      ),
+    }),
+  ),
+  /** Identity of the rule group: its file, its name and a hash of its computation. */
+  group: string,
+  /** Partition of deduped. */
+  source: int,
+  /** Time of the evaluation, Unix ms. */
+  timeMs: long,
+  /** Whether it is the first record of its step. A source that was interrupted sends the whole step again. */
+  isFirst: boolean,
+  /** Whether the source has sent other lanes of this tick before. */
+  isContinuation: boolean,
+  /** When the evaluation became due, Unix ms. It is null after an outage or a backlog. */
+  dueAtMs: nullable(double),
+  /** It is null unless this is the last record of its step. */
+  end: nullable(
+    record('StepEnd', {
+      position: record('AfterPosition', {
+        atMs: double,
+        behind: array(
+          record('AfterLag', {
+            timeMs: double,
+            laneSet: int,
+          }),
+        ),
+      }),
+      since: nullable(
+        record('BeforePosition', {
+          atMs: double,
+          behind: array(
+            record('BeforeLag', {
+              timeMs: double,
+              laneSet: int,
+            }),
+          ),
+        }),
+      ),
+      lanes: array(string),
+      laneSets: array(array(int)),
+      missing: array(
+        record('MissingCluster', {
+          lane: string,
+          lastSeenMs: double,
+        }),
+      ),
+      lost: array(
+        record('Loss', {
+          of: nullable(
+            record('LossSender', {
+              tenant: string,
+              cluster: string,
+            }),
+          ),
+          fromMs: double,
+          lastMs: double,
+          toMs: double,
+          noticedMs: nullable(double),
+        }),
+      ),
+      waits: array(
+        record('StepWait', {
+          lane: string,
+          reason: string,
+          cluster: string,
         }),
       ),
     }),
@@ -969,18 +1027,68 @@ export const REPLAY = stored('Replay', '9f372293298b4cca', {
 });
 
 /**
- * The progress of a partition's rule groups. It is the last record of each transaction in rollups (header kind:
- * progress).
+ * The checkpoint of a merge partition. It is the last record of each transaction in rollups (header kind:
+ * progress). Times are Unix ms.
  */
 export interface RollupProgress extends TypeOf<typeof ROLLUP_PROGRESS> {}
-export const ROLLUP_PROGRESS = stored('RollupProgress', '8659a862930d355a', {
-  /** Last evaluation time by group identity, Unix ms. */
-  groups: map(long),
+export const ROLLUP_PROGRESS = stored('RollupProgress', 'b9e23213abc2e227', {
+  /** How far each group has been recorded, by its id. */
+  groups: map(
+    record('GroupPosition', {
+      atMs: double,
+      behind: array(
+        record('GroupLag', {
+          timeMs: double,
+          laneSet: int,
+        }),
+      ),
+    }),
+  ),
+  /**
+   * The names of the lanes that are behind: a tenant, then a line break and a cluster. A tab before marks a
+   * recording lane.
+   */
+  lanes: array(string),
+  /** Sets of those lanes, as indexes of lanes. */
+  laneSets: array(array(int)),
+  /** Why the lanes of a group are behind, by its id. */
+  waits: map(
+    array(
+      record('GroupWait', {
+        lane: string,
+        reason: string,
+        cluster: string,
+      }),
+    ),
+  ),
+  /** The time of the oldest snapshot of alerts that a group still needs, by its file;name. */
+  snapshotsMs: map(double),
+  /** When each group without a result was added, by its file;name. */
+  addedMs: map(double),
+  /** The first tick of each rule and long window. If it is null, all that the listed groups have has always run. */
+  beginnings: nullable(
+    array(
+      record('Beginning', {
+        timeMs: double,
+        keys: array(string),
+      }),
+    ),
+  ),
+  /** The silent tenants. */
+  silentTenants: array(
+    record('SilentTenant', {
+      tenant: string,
+      firstMs: double,
+      lastMs: double,
+    }),
+  ),
+  /** If this is a copy, the append time of the original. */
+  writtenAtMs: nullable(long),
 });
 
 /** The last good version of a tenant's rule file or of a PrometheusRule resource. It is a record of rule-sets. */
 export interface RuleSet extends TypeOf<typeof RULE_SET> {}
-export const RULE_SET = stored('RuleSet', '819e5845e6699b49', {
+export const RULE_SET = stored('RuleSet', '3ce7ac3b4b50f09c', {
   /** The path or PrometheusRule/namespace/name, after tenant: if it has one. */
   name: string,
   /** The pattern that matched the file, or PrometheusRule. */
@@ -993,6 +1101,13 @@ export const RULE_SET = stored('RuleSet', '819e5845e6699b49', {
   text: nullable(string),
   /** Why the present version is not applied, if it is not. */
   problem: nullable(string),
+  /** The names that its renamed groups keep in the log, by their present file;name. */
+  storedNames: map(
+    record('StoredName', {
+      file: string,
+      name: string,
+    }),
+  ),
 });
 
 /**
@@ -1180,7 +1295,7 @@ export const WINDOW_COVERAGE = stored('WindowCoverage', 'b8a4b5a3374f1140', {
  * of window-index.
  */
 export interface WindowPart extends TypeOf<typeof WINDOW_PART> {}
-export const WINDOW_PART = stored('WindowPart', '10be025f9d467f3f', {
+export const WINDOW_PART = stored('WindowPart', 'ef562ab1d77201b0', {
   /** source for series of the stream, or history for recorded series. */
   stage: string,
   /** The version of the log's layout when the part was written. */
@@ -1201,4 +1316,23 @@ export const WINDOW_PART = stored('WindowPart', '10be025f9d467f3f', {
   untilOffset: long,
   /** The number of its records. */
   records: int,
+  /** The size of the values of its records. */
+  bytes: long,
+  /** It is null unless the stage is saved. */
+  save: nullable(
+    record('Save', {
+      selectors: array(string),
+      from: nullable(long),
+      until: long,
+      appendedMs: double,
+      wholeFromMs: double,
+      marks: array(
+        record('SaveMark', {
+          offset: long,
+          streamMs: double,
+        }),
+      ),
+      streamMs: double,
+    }),
+  ),
 });

@@ -1,6 +1,7 @@
 // Turns rule sets into planned groups (see "Rule sets" and "Rules for one tenant" in rollup's SPEC.md).
 import { failure, type Outcome, success } from '@tandem/prometheus/series';
 import { childrenOf, type Expression } from '@tandem/promql/syntax';
+import type { RuleSet } from '@tandem/records';
 import { prometheusOffsetOf, readRuleFile } from '@tandem/rules/files';
 import { type Plan, planGroups, type PlanOptions, type RuleGroup, type RuleNode } from '@tandem/rules/planning';
 import { rulesReadBy } from '@tandem/rules/reads';
@@ -11,9 +12,9 @@ import type { RuleConfig } from '../config/rule-config.ts';
 import type { TenantLimits } from '../config/set-keys.ts';
 import { withStoredName } from '../config/stored-names.ts';
 import { perClusterSettings } from '../files/rule-files.ts';
-import { KUBERNETES, type Offer, setNameOf, type StoredSet } from '../sets/rule-set.ts';
+import { KUBERNETES, type Offer, setNameOf } from '../sets/rule-set.ts';
 
-export type SetText = Omit<Offer, 'problem'> & Pick<StoredSet, 'storedNames'>;
+export type SetText = Omit<Offer, 'problem'> & Partial<Pick<RuleSet, 'storedNames'>>;
 
 /** Reads the groups of a set. They do not have its tenant yet. */
 export function readSet(set: SetText, config: RuleConfig): Outcome<readonly RuleGroup[]> {

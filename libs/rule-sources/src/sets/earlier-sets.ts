@@ -2,10 +2,11 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
+import type { RuleSet } from '@tandem/records';
 import { z } from 'zod';
 
 import { STORED_NAMES } from '../config/names-schema.ts';
-import { inOrder, type StoredSet } from './rule-set.ts';
+import { inOrder } from './rule-set.ts';
 import type { Superseded } from './superseded.ts';
 
 /** No set has such a name. */
@@ -40,7 +41,7 @@ export class EarlierSets {
   }
 
   /** Returns the record for the transaction that replaces some sets, unless they are too large for one. */
-  recordsOf(topic: string, replaced: ReadonlyMap<string, StoredSet | undefined>): readonly OutgoingRecord[] {
+  recordsOf(topic: string, replaced: ReadonlyMap<string, RuleSet | undefined>): readonly OutgoingRecord[] {
     const [oldest] = this.#byKey.keys();
     const key = new TextEncoder().encode(KEYS.find((each) => !this.#byKey.has(each)) ?? oldest);
     const value = gzipSync(JSON.stringify([...replaced]));
@@ -48,9 +49,9 @@ export class EarlierSets {
   }
 
   /** Returns all sets as they were before each of the changes, oldest first. */
-  before(present: ReadonlyMap<string, StoredSet>): readonly Superseded<readonly StoredSet[]>[] {
+  before(present: ReadonlyMap<string, RuleSet>): readonly Superseded<readonly RuleSet[]>[] {
     const byName = new Map(present);
-    const states: Superseded<readonly StoredSet[]>[] = [];
+    const states: Superseded<readonly RuleSet[]>[] = [];
     for (const { offset, value } of [...this.#byKey.values()].reverse()) {
       for (const [name, set] of replacedIn(value)) {
         if (set === null) byName.delete(name);

@@ -2,13 +2,14 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 
 import type { Claim } from '@tandem/log';
+import type { RuleSet } from '@tandem/records';
 import type { RuleGroup } from '@tandem/rules/planning';
 import type { Logger } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';
 
 import type { RuleSetKeys } from '../config/set-keys.ts';
 import { continueNames, type NamedGroup, namedGroupOf, namesOf } from '../config/stored-names.ts';
-import { type Listing, type Offer, type StoredSet, wantedSets } from './rule-set.ts';
+import { type Listing, type Offer, wantedSets } from './rule-set.ts';
 import { SOURCES } from './sources.ts';
 import { type SetsAccess, StoredSets } from './stored-sets.ts';
 
@@ -17,7 +18,7 @@ export interface Admission {
   readonly keys: RuleSetKeys;
   /** Says why a text cannot run, if it cannot. It never throws. */
   readonly problemOf: (offer: Offer) => string | null;
-  groupsOf(sets: readonly StoredSet[]): readonly RuleGroup[];
+  groupsOf(sets: readonly RuleSet[]): readonly RuleGroup[];
 }
 
 export interface KeeperOptions extends SetsAccess {
@@ -49,7 +50,7 @@ export class Keeper {
     const { keys, logger } = this.#options;
     const { signal } = this.#claim;
     const loaded = await this.#stored.load(signal);
-    let stored: ReadonlyMap<string, StoredSet> = new Map(loaded.map((set) => [set.name, set]));
+    let stored: ReadonlyMap<string, RuleSet> = new Map(loaded.map((set) => [set.name, set]));
     const sources = SOURCES.map((source) => source.open(keys, { signal, logger }));
     while (!signal.aborted) {
       const admission = this.#options.admission();
@@ -77,7 +78,7 @@ export class Keeper {
   }
 
   /** One transaction has all changes, so a group that moves between sets is never missing or doubled. */
-  async #write(stored: ReadonlyMap<string, StoredSet>, wanted: ReadonlyMap<string, StoredSet>): Promise<void> {
+  async #write(stored: ReadonlyMap<string, RuleSet>, wanted: ReadonlyMap<string, RuleSet>): Promise<void> {
     const { logger } = this.#options;
     const names = new Set([...stored.keys(), ...wanted.keys()]);
     const changed = [...names].filter((name) => !isDeepStrictEqual(stored.get(name), wanted.get(name)));
@@ -98,14 +99,14 @@ export class Keeper {
 
 /** Lets the groups of changed sets keep their names in the log, also those that move to another set. */
 export function withNamesAfter(
-  stored: ReadonlyMap<string, StoredSet>,
-  wanted: ReadonlyMap<string, StoredSet>,
+  stored: ReadonlyMap<string, RuleSet>,
+  wanted: ReadonlyMap<string, RuleSet>,
   admission: Pick<Admission, 'groupsOf'>,
-): ReadonlyMap<string, StoredSet> {
+): ReadonlyMap<string, RuleSet> {
   const plainOf = (sets: typeof stored): unknown =>
     new Map(Array.from(sets, ([name, set]) => [name, withoutNames(set)]));
   if (isDeepStrictEqual(plainOf(stored), plainOf(wanted))) return stored;
-  const groupsOf = (set: StoredSet): readonly NamedGroup[] =>
+  const groupsOf = (set: RuleSet): readonly NamedGroup[] =>
     admission.groupsOf([set]).map((group) => namedGroupOf(group, set.tenant));
   const after = Array.from(wanted.values(), withoutNames).map((set) => ({ set, groups: groupsOf(set) }));
   const names = continueNames(
@@ -115,12 +116,11 @@ export function withNamesAfter(
   return new Map(
     after.map(({ set, groups }) => {
       const storedNames = namesOf(groups, names);
-      return [set.name, Object.keys(storedNames).length === 0 ? set : { ...set, storedNames }];
+      return [set.name, { ...set, storedNames }];
     }),
   );
 }
 
-function withoutNames(named: StoredSet): StoredSet {
-  const { storedNames: _, ...set } = named;
-  return set;
+function withoutNames(set: RuleSet): RuleSet {
+  return { ...set, storedNames: {} };
 }

@@ -2,13 +2,6 @@
 import { compareText } from '@tandem/prometheus/series';
 import type { RuleSet } from '@tandem/records';
 
-import type { StoredNames } from '../config/stored-names.ts';
-
-/** A set in the log, with the names of those of its groups that have been renamed. */
-export interface StoredSet extends RuleSet {
-  readonly storedNames?: StoredNames;
-}
-
 /** A rule set as its source has it now. Its name takes the place of a file, and must be unique across all sources. */
 export interface Offer extends Pick<RuleSet, 'name' | 'tenant' | 'isPerCluster'> {
   /** It is null if `problem` says why there is none. */
@@ -33,13 +26,13 @@ export function setNameOf(tenant: string | null, path: string): string {
 }
 
 /** Returns sets in the order of their names, in which their groups run on every instance. */
-export function inOrder(sets: Iterable<StoredSet>): readonly StoredSet[] {
+export function inOrder(sets: Iterable<RuleSet>): readonly RuleSet[] {
   return [...sets].sort((a, b) => compareText(a.name, b.name));
 }
 
 /**
  * Returns what the log should have. A broken set keeps its last good text, and an origin that cannot be listed keeps
- * all its sets. Whatever no origin offers is gone.
+ * all its sets. Whatever no origin offers is gone. The stored names are left to `withNamesAfter`.
  *
  * @param problemOf says why a text cannot run, if it cannot
  */
@@ -53,7 +46,7 @@ export function wantedSets(
     const problem = offer.problem ?? problemOf(offer);
     const good = problem === null ? offer : { ...offer, text: null, ...stored.get(offer.name) };
     const { name, tenant, isPerCluster, text } = good;
-    wanted.set(name, { name, origin, tenant, isPerCluster, text, problem });
+    wanted.set(name, { name, origin, tenant, isPerCluster, text, problem, storedNames: {} });
   };
   for (const listing of listings) {
     const { origin, tenant } = listing;

@@ -1,11 +1,10 @@
-import type { OutgoingRecord, RecordBatch, RecordHeaders, RecordReader } from '@tandem/log';
+import type { OutgoingRecord, RecordBatch, RecordReader } from '@tandem/log';
 import { PartitionCursor } from '@tandem/log/follow';
-import { headersOf, readHeader, ruleSetRecord } from '@tandem/records';
+import { type RuleSet, ruleSetRecord } from '@tandem/records';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { STORED_NAMES } from '../config/names-schema.ts';
 import { EARLIER_KEY_PREFIX, EarlierSets } from './earlier-sets.ts';
-import { inOrder, type StoredSet } from './rule-set.ts';
+import { inOrder } from './rule-set.ts';
 import type { Superseded } from './superseded.ts';
 
 /** The keys of the versions of rule files begin with this. No set has such a name. */
@@ -23,7 +22,7 @@ export interface SetsAccess {
 export class StoredSets {
   readonly #access: SetsAccess;
   readonly #cursor: PartitionCursor;
-  readonly #byName = new Map<string, StoredSet>();
+  readonly #byName = new Map<string, RuleSet>();
   readonly #earlier = new EarlierSets();
   #onChange = (): void => undefined;
 
@@ -33,17 +32,17 @@ export class StoredSets {
     this.#cursor = new PartitionCursor({ ...access, partition: 0, take: (batch) => this.#take(batch) });
   }
 
-  get all(): readonly StoredSet[] {
+  get all(): readonly RuleSet[] {
     return inOrder(this.#byName.values());
   }
 
   /** All sets as they were before each of the last changes, oldest first. */
-  get earlier(): readonly Superseded<readonly StoredSet[]>[] {
+  get earlier(): readonly Superseded<readonly RuleSet[]>[] {
     return this.#earlier.before(this.#byName);
   }
 
   /** Returns the records of a transaction that changes some sets, or removes those that are `undefined`. */
-  recordsOf(changed: ReadonlyMap<string, StoredSet | undefined>): readonly OutgoingRecord[] {
+  recordsOf(changed: ReadonlyMap<string, RuleSet | undefined>): readonly OutgoingRecord[] {
     const { topic } = this.#access;
     const replaced = new Map(Array.from(changed.keys(), (name) => [name, this.#byName.get(name)]));
     const sets = Array.from(changed, ([name, set]) => setRecordOf(topic, name, set));
@@ -51,7 +50,7 @@ export class StoredSets {
   }
 
   /** Reads all that has been committed, and returns it. */
-  async load(signal: AbortSignal): Promise<readonly StoredSet[]> {
+  async load(signal: AbortSignal): Promise<readonly RuleSet[]> {
     await this.#cursor.catchUp(signal);
     signal.throwIfAborted();
     return this.all;
@@ -71,8 +70,9 @@ export class StoredSets {
       if (name.startsWith(EARLIER_KEY_PREFIX)) this.#earlier.take(name, record);
       if (name.startsWith(FILES_KEY_PREFIX) || name.startsWith(EARLIER_KEY_PREFIX)) continue;
       const decoded = record.value === null ? undefined : ruleSetRecord.decode(record);
+      // The keeper compares sets strictly, so they become plain objects instead of instances of Avro's classes.
       if (decoded === undefined) this.#byName.delete(name);
-      else if (decoded.ok) this.#byName.set(name, { ...decoded.value, ...storedNamesIn(record.headers) });
+      else if (decoded.ok) this.#byName.set(name, structuredClone(decoded.value));
       else logger.warn({ topic, name, problem: decoded.problem }, 'cannot decode a rule set, so it stays as it was');
     }
     if (records.length > 0) this.#onChange();
@@ -80,20 +80,8 @@ export class StoredSets {
 }
 
 /** Returns the record of a set, or its tombstone. */
-function setRecordOf(topic: string, name: string, set: StoredSet | undefined): OutgoingRecord {
+function setRecordOf(topic: string, name: string, set: RuleSet | undefined): OutgoingRecord {
   const key = new TextEncoder().encode(name);
   if (set === undefined) return { topic, partition: 0, key, value: null };
-  const { value, headers } = ruleSetRecord.encode(set);
-  const storedNames = set.storedNames && JSON.stringify(set.storedNames);
-  return { topic, partition: 0, key, value, headers: { ...headers, ...headersOf({ storedNames }) } };
-}
-
-function storedNamesIn(headers: RecordHeaders): Pick<StoredSet, 'storedNames'> {
-  const text = readHeader(headers, 'storedNames');
-  try {
-    return text === undefined ? {} : { storedNames: STORED_NAMES.parse(JSON.parse(text)) };
-  } catch {
-    // Its groups then count as removed and added.
-    return {};
-  }
+  return { topic, partition: 0, key, ...ruleSetRecord.encode(set) };
 }

@@ -3,24 +3,16 @@ import type { GroupPartial, PartialsByLeaf } from '@tandem/promql/aggregate';
 import { type PlannedGroup, primaryPartitionOf } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
 import { partitionerOf } from './merge-stage.ts';
-import { clustersIn } from './rule-failures.ts';
-import { indexOfFailures, leafAt } from './views.ts';
+import { leafAt } from './views.ts';
 
 type Share = Map<string, Map<number, readonly GroupPartial[]>>;
 
-interface Distribution {
-  /** Each merge partition's partials, by tenant and leaf. */
-  readonly shares: readonly Share[];
-  /** Where rules fail for lack of memory. The empty cluster stands for all of its tenant. */
-  readonly failing: readonly { readonly tenant: string; readonly cluster: string }[];
-}
-
-/** Divides a source's partials among the merge partitions. */
+/** Divides a source's partials among the merge partitions. Each share has its partials by tenant and leaf. */
 export function distribute(
   group: PlannedGroup,
   tenants: ReadonlyMap<string, PartialsByLeaf>,
   partitions: number,
-): Distribution {
+): readonly Share[] {
   const shares = Array.from({ length: partitions }, (): Share => new Map());
   const primary = primaryPartitionOf(group, partitions);
   for (const [tenant, partials] of tenants) {
@@ -36,13 +28,7 @@ export function distribute(
       }
     }
   }
-  return { shares, failing: failingIn(group, tenants) };
-}
-
-function failingIn(group: PlannedGroup, tenants: ReadonlyMap<string, PartialsByLeaf>): Distribution['failing'] {
-  return [...tenants].flatMap(([tenant, partials]) =>
-    Array.from(clustersIn(partials.get(indexOfFailures(group)) ?? []), (cluster) => ({ tenant, cluster })),
-  );
+  return shares;
 }
 
 /** Returns a leaf's partials by merge partition. */

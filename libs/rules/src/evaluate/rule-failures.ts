@@ -147,11 +147,6 @@ export function failuresIn(
   return failures;
 }
 
-/** Returns the clusters that some marks name. The empty string stands for all. */
-export function clustersIn(marks: readonly GroupPartial[]): ReadonlySet<string> {
-  return new Set(marks.map(({ labels }) => labelValue(labels, CLUSTER)));
-}
-
 function markOf({ cluster, problem, cause }: RuleFailure, place: number): GroupPartial {
   const lane = cluster === undefined || cluster === '' ? [] : [{ name: CLUSTER, value: cluster }];
   const numbers = [place, Number(cluster === undefined)];

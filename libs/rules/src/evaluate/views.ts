@@ -27,7 +27,7 @@ export type View = (typeof VIEWS)[number];
 
 /**
  * The leaves of a group in the order of their indexes. Those of sent series have their views after all the others',
- * where a release without them does not look.
+ * because they are no part of the group's id, and so must not move the indexes that it stands for.
  */
 interface Layout {
   readonly common: readonly Leaf[];

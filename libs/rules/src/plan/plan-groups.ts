@@ -153,7 +153,7 @@ function distinct(leaves: readonly ReadonlyMap<string, Leaf>[]): readonly Leaf[]
 /**
  * The id covers everything that decides the group's partials: its rules, the rules inlined into them, its primary and
  * the leaves that go there. Ids are stored, so that of a group without a primary must never change. The leaves of
- * sent series are left out, because a release without them passes over their partials.
+ * sent series are left out for the same reason.
  */
 function computeGroupId(
   group: RuleGroup,

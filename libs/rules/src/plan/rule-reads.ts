@@ -9,7 +9,7 @@ import { collectSelectors } from './rule.ts';
 import type { Reading, RuleGraph, RuleNode } from './rule-graph.ts';
 import { compileInstantSelector, LOOKBACK_MS } from './series-program.ts';
 
-export const KEY_LENGTH = 6;
+const KEY_LENGTH = 6;
 
 /** The samples that a selector reads from the stream, or from the history. */
 export interface Window {

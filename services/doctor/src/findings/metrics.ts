@@ -13,7 +13,7 @@ const NEAR_SERIES_LIMIT = 0.8;
 const MAX_BEHIND_SECONDS = 300;
 
 const CHECK_LATE_SENDERS =
-  'Find out why the senders are silent or late. To wait longer for them, raise dedup.watermark_patience, dedup.watermark_delay or rollup.alerting.max_delay. This also appears if a rule reads series whose exporter sets old timestamps.';
+  'Find out why the senders are silent or late. To wait longer for them, raise dedup.watermark_patience, rollup.query_offset or rollup.alerting.max_delay. This also appears if a rule reads series whose exporter sets old timestamps.';
 
 const CHECK_RECEIVER =
   'The notification log shows the receiver and its answer. To try it, run "tandem check alerts FILE --send --receiver NAME".';

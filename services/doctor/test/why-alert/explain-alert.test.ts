@@ -3,7 +3,8 @@ import { Refused } from '@tandem/admin/refused';
 import { SENT } from '@tandem/alerts/test/admin/sent-decision';
 import type { AlertWhy } from '@tandem/api/why';
 import type { OutgoingRecord } from '@tandem/log';
-import { type NotificationDecision, notificationDecisionRecord, rollupProgressRecord } from '@tandem/records';
+import { type NotificationDecision, notificationDecisionRecord } from '@tandem/records';
+import { encodeCheckpoint, NO_CHECKPOINT } from '@tandem/rollup/stored';
 import { replayRules } from '@tandem/rule-tools';
 
 import { whyText } from '../../src/commands/why.ts';
@@ -193,10 +194,12 @@ describe('a rule that waits', () => {
     ['other', 'Busy', undefined],
   ])('in the lane %j, asked for %s', async (lane, question, verdict) => {
     const own = await rulesLog(5);
-    const { value, headers } = rollupProgressRecord.encode({ groups: { [id]: at(5) } });
-    const lanes = JSON.stringify({ names: [lane], sets: [[0]], groups: { [id]: [at(8), [[at(5), 0]]] } });
-    const all = { ...headers, lanes, waits: JSON.stringify({ [id]: [[lane, 'silence', 'test']] }) };
-    await own.append([{ topic: 'tandem.rollups', partition: 0, key: null, value, headers: all }]);
+    const checkpoint = encodeCheckpoint({
+      ...NO_CHECKPOINT,
+      positions: new Map([[id, { atMs: at(8), behind: new Map([[lane, at(5)]]) }]]),
+      waits: new Map([[id, [{ lane, reason: 'silence', cluster: 'test' }]]]),
+    });
+    await own.append([{ topic: 'tandem.rollups', partition: 0, key: null, ...checkpoint }]);
     const answer = await why(question, 8, { log: own }).finally(() => own.close());
     expect(answer.cause === 'waits' ? answer.verdict.slice(0, verdict?.length) : undefined).toBe(verdict);
   });

@@ -1,5 +1,6 @@
 import type { MigrationStep } from '../step/step.ts';
 import { clustersStep } from './dedup/clusters.ts';
+import { ROLLUP_STEPS } from './rollup/index.ts';
 
 /** The steps that take formats 1 to 7 to format 8, in order. */
-export const STEPS: readonly MigrationStep[] = [clustersStep];
+export const STEPS: readonly MigrationStep[] = [clustersStep, ...ROLLUP_STEPS];

@@ -111,8 +111,8 @@ export class RecentFill {
         author: { stage, layout, partition, writer },
         unreadable: () => undefined,
       });
-      const { part, bytes } = await store.writeRecords(spanAt(0, toMs), own, selection.reachMs);
-      await commit([this.#index.addition(part, bytes)]);
+      const part = await store.writeRecords(spanAt(0, toMs), own, selection.reachMs);
+      await commit([this.#index.addition(part)]);
     }
   }
 }

@@ -1,4 +1,3 @@
-import type { AggregatePeriod } from '@tandem/records';
 import type { Position } from '@tandem/rules/lanes';
 
 import type { Wait } from '../schedule/waits.ts';
@@ -17,13 +16,12 @@ export interface Checkpoint {
   /** When each group without a result was added, by its `file;name`. */
   readonly addedMs: ReadonlyMap<string, number>;
   /**
-   * The first tick of each rule and long window, by its `shortKeyOf`. It is −∞ for always. Older releases wrote none.
+   * The first tick of each rule and long window, by its `shortKeyOf`. It is −∞ for always. Without this map, all that
+   * the groups of `positions` have has always run.
    */
   readonly begunMs: ReadonlyMap<string, number> | undefined;
-  /** The tenants whose rules will run longest come first, because a header that is too long loses its end. */
+  /** The tenants whose rules will run longest come first, because a list that is too long loses its end. */
   readonly silentTenants: readonly SilentTenant[];
-  /** The times for which an earlier release has computed the aggregates of targets. Only partition 0 has them. */
-  readonly periods: readonly AggregatePeriod[];
   readonly wentBack: WentBack | undefined;
 }
 

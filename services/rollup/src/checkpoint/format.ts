@@ -1,11 +1,16 @@
-import type { LogRecord, OutgoingRecord, RecordHeaders } from '@tandem/log';
-import { type Header, headersOf, readHeader, rollupProgressRecord } from '@tandem/records';
-import { levelAt, slowestOf } from '@tandem/rules/lanes';
+import type { LogRecord, OutgoingRecord } from '@tandem/log';
+import { headersOf, readHeader, type RollupProgress, rollupProgressRecord } from '@tandem/records';
+import { entryOf } from '@tandem/runtime/maps';
 
-import { positionsHeaderOf, positionsOf } from '../records/positions.ts';
-import { waitsHeaderOf, waitsIn } from '../records/waits.ts';
+import { decodePosition, LaneTable } from '../records/positions.ts';
+import { decodeWaits } from '../records/waits.ts';
 import type { Checkpoint, StoredCheckpoint } from './checkpoint.ts';
-import { CHECKPOINT_HEADERS } from './headers.ts';
+
+/** A checkpoint must fit into one record, so the waits and the silent tenants beyond these sizes are left out. */
+const MAX_WAITS_BYTES = 65_536;
+const MAX_TENANTS_BYTES = 262_144;
+/** What a wait or a silent tenant takes besides its names. */
+const ENTRY_BYTES = 18;
 
 export const NO_CHECKPOINT: StoredCheckpoint = {
   positions: new Map(),
@@ -14,32 +19,28 @@ export const NO_CHECKPOINT: StoredCheckpoint = {
   addedMs: new Map(),
   begunMs: undefined,
   silentTenants: [],
-  periods: [],
   wentBack: undefined,
   writtenAtMs: undefined,
 };
 
-/** The other fields have headers that partials have too, or that forward reads. */
-type OwnField = Exclude<keyof Checkpoint, 'positions' | 'waits' | 'periods'>;
-
-const OWN_HEADERS: { readonly [Field in OwnField]: Header<NonNullable<Checkpoint[Field]>> } = CHECKPOINT_HEADERS;
-const OWN_ENTRIES = Object.entries(OWN_HEADERS) as readonly (readonly [OwnField, Header<unknown>])[];
-
-export function encodeCheckpoint(checkpoint: Checkpoint): Required<Pick<OutgoingRecord, 'value' | 'headers'>> {
-  const { positions, waits, periods } = checkpoint;
-  // A release without lanes reads only the value, so that has the slowest lane of each group.
-  const groups = Object.fromEntries(Array.from(positions, ([id, position]) => [id, slowestOf(position)]));
-  const { value, headers } = rollupProgressRecord.encode({ groups });
-  return {
-    value,
-    headers: {
-      ...headers,
-      ...positionsHeaderOf({ groups: positions }),
-      ...ownHeadersOf(checkpoint),
-      ...waitsHeaderOf(waits),
-      ...headersOf({ aggregated: periods }),
-    },
-  };
+/** @param writtenAtMs for a copy, the append time of the original */
+export function encodeCheckpoint(
+  checkpoint: Checkpoint,
+  writtenAtMs: number | null = null,
+): Required<Pick<OutgoingRecord, 'value' | 'headers'>> {
+  const table = new LaneTable();
+  const groups = Object.fromEntries(Array.from(checkpoint.positions, ([id, position]) => [id, table.encode(position)]));
+  const { value, headers } = rollupProgressRecord.encode({
+    groups,
+    ...table.stored,
+    waits: waitsThatFit(checkpoint.waits),
+    snapshotsMs: Object.fromEntries(checkpoint.snapshotsMs),
+    addedMs: Object.fromEntries(checkpoint.addedMs),
+    beginnings: checkpoint.begunMs === undefined ? null : encodeBeginnings(checkpoint.begunMs),
+    silentTenants: tenantsThatFit(checkpoint.silentTenants),
+    writtenAtMs,
+  });
+  return { value, headers: { ...headers, ...headersOf({ wentBack: checkpoint.wentBack }) } };
 }
 
 /** Any other record, or none, gives {@link NO_CHECKPOINT}. */
@@ -48,35 +49,45 @@ export function decodeCheckpoint(
 ): StoredCheckpoint {
   const decoded = record && rollupProgressRecord.decode(record);
   if (record === undefined || decoded?.ok !== true) return NO_CHECKPOINT;
-  const { headers } = record;
-  const withLanes = positionsOf(headers).groups;
-  const slowest = Object.entries(decoded.value.groups);
+  const stored = decoded.value;
   return {
-    ...NO_CHECKPOINT,
-    ...ownFieldsIn(headers),
-    positions: new Map(slowest.map(([id, timeMs]) => [id, withLanes.get(id) ?? levelAt(timeMs)])),
-    waits: waitsIn(headers),
-    periods: readHeader(headers, 'aggregated') ?? [],
-    writtenAtMs: record.timestampMs,
+    positions: new Map(Object.entries(stored.groups).map(([id, position]) => [id, decodePosition(position, stored)])),
+    waits: new Map(Object.entries(stored.waits).map(([id, waits]) => [id, decodeWaits(waits)])),
+    snapshotsMs: new Map(Object.entries(stored.snapshotsMs)),
+    addedMs: new Map(Object.entries(stored.addedMs)),
+    begunMs: stored.beginnings === null ? undefined : decodeBeginnings(stored.beginnings),
+    silentTenants: stored.silentTenants,
+    wentBack: readHeader(record.headers, 'wentBack'),
+    writtenAtMs: stored.writtenAtMs ?? record.timestampMs,
   };
 }
 
-function ownHeadersOf(checkpoint: Checkpoint): RecordHeaders {
-  const headers: Record<string, string> = {};
-  for (const [field, { name, type }] of OWN_ENTRIES) {
-    const value = checkpoint[field];
-    const text = value === undefined ? '' : type.format(value);
-    if (text !== '') headers[name] = text;
-  }
-  return headers;
+type Beginnings = NonNullable<RollupProgress['beginnings']>;
+
+function encodeBeginnings(begunMs: ReadonlyMap<string, number>): Beginnings {
+  const byTime = new Map<number, string[]>();
+  for (const [key, timeMs] of begunMs) entryOf(byTime, timeMs, () => []).push(key);
+  return Array.from(byTime, ([timeMs, keys]) => ({ timeMs, keys }));
 }
 
-function ownFieldsIn(headers: RecordHeaders): Partial<Checkpoint> {
-  const fields: Partial<Record<OwnField, unknown>> = {};
-  for (const [field, { name, type }] of OWN_ENTRIES) {
-    const text = headers[name];
-    const value = text === undefined ? undefined : type.parse(text);
-    if (value !== undefined) fields[field] = value;
+function decodeBeginnings(beginnings: Beginnings): ReadonlyMap<string, number> {
+  return new Map(beginnings.flatMap(({ timeMs, keys }) => keys.map((key) => [key, timeMs] as const)));
+}
+
+function waitsThatFit(byGroup: Checkpoint['waits']): RollupProgress['waits'] {
+  const fitting: Record<string, RollupProgress['waits'][string]> = {};
+  let bytes = 0;
+  for (const [id, waits] of byGroup) {
+    if (waits.length === 0) continue;
+    bytes += id.length;
+    for (const { lane, cluster } of waits) bytes += lane.length + cluster.length + ENTRY_BYTES;
+    if (bytes > MAX_WAITS_BYTES) break;
+    fitting[id] = waits;
   }
-  return fields as Partial<Checkpoint>;
+  return fitting;
+}
+
+function tenantsThatFit(tenants: Checkpoint['silentTenants']): Checkpoint['silentTenants'] {
+  let bytes = 0;
+  return tenants.filter(({ tenant }) => (bytes += tenant.length + ENTRY_BYTES) <= MAX_TENANTS_BYTES);
 }

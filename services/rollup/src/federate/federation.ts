@@ -1,6 +1,6 @@
 import type { LogRecord, RecordReader } from '@tandem/log';
 import { TopicFollower } from '@tandem/log/follow';
-import { isFederated } from '@tandem/records';
+import { HEADER, isFederated } from '@tandem/records';
 import { Supervisor } from '@tandem/runtime/lifecycle';
 import type { MemoryBudget } from '@tandem/runtime/memory';
 import type { ReadinessCheck, Route } from '@tandem/runtime/server';
@@ -13,7 +13,6 @@ import type { FederationSettings } from '../settings.ts';
 import { federateRoute } from './federate-route.ts';
 import { currentMetadata, type DescribedRules } from './metadata.ts';
 import { NewestSamples } from './newest-samples.ts';
-import { CHECKPOINT_HEADERS } from '../checkpoint/headers.ts';
 
 /** The interval at which inactive series are evicted. */
 const EVICT_INTERVAL_MS = 15_000;
@@ -71,7 +70,7 @@ export function createFederation({
   const wentBack = new Map<number, string>();
   const take = (record: LogRecord, partition: number): void => {
     if (isFederated(record.headers)) samples.addRecord(record);
-    const back = record.headers[CHECKPOINT_HEADERS.wentBack.name];
+    const back = record.headers[HEADER.wentBack];
     if (back === undefined || back === wentBack.get(partition)) return;
     wentBack.set(partition, back);
     samples.forgetFuture();

@@ -1,13 +1,6 @@
 import { LogError, type LogRecord, type OutgoingRecord, type RecordReader } from '@tandem/log';
 import { PartitionCursor } from '@tandem/log/follow';
-import {
-  headersOf,
-  readHeader,
-  type WindowCoverage,
-  windowCoverageRecord,
-  type WindowPart,
-  windowPartRecord,
-} from '@tandem/records';
+import { type WindowCoverage, windowCoverageRecord, type WindowPart, windowPartRecord } from '@tandem/records';
 import type { Span } from '@tandem/rules/parts';
 import { SerialQueue } from '@tandem/runtime/time';
 
@@ -64,14 +57,15 @@ export interface Author extends Pick<WindowPart, 'layout' | 'partition' | 'write
 export interface IndexedPart extends WindowPart {
   /** A part that was written later has a higher sequence number. */
   readonly sequence: number;
-  /** The size of its records. Earlier versions did not note it. */
-  readonly bytes?: number | undefined;
-  /** What a save says about itself. */
-  readonly save?: string | undefined;
 }
 
 export function isSameAuthor(a: Author, b: Author): boolean {
   return a.partition === b.partition && a.layout === b.layout && a.writer === b.writer && a.stage === b.stage;
+}
+
+/** Adds up the sizes of parts. */
+export function storedBytes(parts: Iterable<WindowPart>): number {
+  return Iterator.from(parts).reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 /** Returns the key of a part in the index, which is also the prefix of its records' keys. */
@@ -236,13 +230,7 @@ export class PartIndex {
     }
     const decoded = record.value === null ? undefined : windowPartRecord.decode(record);
     if (decoded?.ok !== true) return;
-    const { offset: sequence, headers } = record;
-    const part = {
-      ...decoded.value,
-      sequence,
-      bytes: readHeader(headers, 'partBytes'),
-      save: readHeader(headers, 'save'),
-    };
+    const part = { ...decoded.value, sequence: record.offset };
     this.#byKey.set(key, part);
     if (part.stage === SAVED_STAGE) this.#saves.add(key);
     this.#bySpan.set(keyOfSpan(part), [...this.partsOf(part), part]);
@@ -270,9 +258,8 @@ export class PartIndex {
   }
 
   /** Returns the record that adds a part to the index. */
-  addition(part: WindowPart, bytes: number, save?: string): OutgoingRecord {
-    const { value, headers } = windowPartRecord.encode(part);
-    return { ...this.removal(part), value, headers: { ...headers, ...headersOf({ partBytes: bytes, save }) } };
+  addition(part: WindowPart): OutgoingRecord {
+    return { ...this.removal(part), ...windowPartRecord.encode(part) };
   }
 
   removal(part: WindowPart): OutgoingRecord {

@@ -79,9 +79,9 @@ export class PartStore {
    */
   async write(span: Span, series: Iterable<PartSeries>, keepMs: number, isEmptyKept = false): Promise<void> {
     const { index, commit, signal } = this.#options;
-    const { part, bytes } = await this.writeRecords(span, series, keepMs);
+    const part = await this.writeRecords(span, series, keepMs);
     if (part.records === 0 && !isEmptyKept) return;
-    await commit([index.addition(part, bytes)]);
+    await commit([index.addition(part)]);
     await index.refresh(signal);
   }
 
@@ -90,7 +90,7 @@ export class PartStore {
     span: Pick<Span, 'level' | 'fromMs'>,
     series: Iterable<PartSeries>,
     keepMs: number,
-  ): Promise<{ readonly part: WindowPart; readonly bytes: number }> {
+  ): Promise<WindowPart> {
     const { log, author, commit } = this.#options;
     const identity = { ...author, level: span.level, fromMs: span.fromMs };
     const address = await this.#addressOf(identity);
@@ -110,7 +110,7 @@ export class PartStore {
     }
     if (piece.length > 0) await commit(piece);
     const untilOffset = records === 0 ? fromOffset : await endOffset();
-    return { part: { ...identity, keepMs, fromOffset, untilOffset, records }, bytes };
+    return { ...identity, keepMs, fromOffset, untilOffset, records, bytes, save: null };
   }
 
   /** Writes the summaries that are missing or out of date, for all spans that have ended by a time. */

@@ -2,9 +2,8 @@ import type { RecordAppender, RecordReader } from '@tandem/log';
 import { spanAt } from '@tandem/rules/parts';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { type IndexedPart, type PartIndex, SAVED_STAGE } from './part-index.ts';
+import { type IndexedPart, type PartIndex, SAVED_STAGE, storedBytes } from './part-index.ts';
 import { addressOf, partTombstone } from './part-records.ts';
-import { storedBytes } from './stored-bytes.ts';
 
 /** A full embedded log still takes an append of this many tombstones. */
 const APPEND_RECORDS = 12;

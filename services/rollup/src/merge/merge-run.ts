@@ -10,9 +10,7 @@ import { HISTORY_PARTITION, historyWriterOf } from '../long-windows/part-index.t
 import { Past } from '../past/past.ts';
 import { isReturn, type Progress, type SourcePartials } from '../pending/pending-evaluations.ts';
 import { type Look, stalledInMs, withoutStalled } from '../pending/stalls.ts';
-import { lossesIn } from '../records/losses.ts';
 import { decodePartials } from '../records/partials.ts';
-import { waitsIn } from '../records/waits.ts';
 import type { GroupState } from './group-state.ts';
 import { historyScopeOf } from './history-records.ts';
 import type { MergeContext } from './merge-context.ts';
@@ -41,7 +39,6 @@ export class MergeRun {
   readonly #context: MergeContext;
   readonly #versions: GroupVersions;
   readonly #signal: AbortSignal;
-  readonly #periods: Checkpoint['periods'];
   readonly #outbox = new MergeOutbox();
   readonly #recorder: TickRecorder;
   readonly #order: TickOrder;
@@ -55,7 +52,6 @@ export class MergeRun {
     this.#signal = signal;
     this.#committed = offset;
     this.#wentBack = checkpoint.wentBack;
-    this.#periods = closedPeriods(checkpoint, context.now() - (context.settings.retentionMs ?? Infinity));
     this.history = this.#createHistory(checkpoint);
     this.#order = new TickOrder(versions);
     this.#recorder = new TickRecorder(context, {
@@ -127,7 +123,7 @@ export class MergeRun {
       observer.unreadable('partials', decoded.problem);
       return;
     }
-    const { partials } = decoded;
+    const { partials, waits, lost } = decoded;
     const group = this.#versions.get(decoded.group);
     // Unknown groups come from instances with a different configuration.
     if (group === undefined) {
@@ -140,8 +136,8 @@ export class MergeRun {
       await this.#goBack(partials.timeMs - 1, record.offset);
       throw new WentAheadError(doneMs);
     }
-    if (hasWaits(group, partials)) group.waits.set(partials.source, waitsIn(record.headers).get('') ?? []);
-    group.lost.note(partials.timeMs, lossesIn(record.headers));
+    if (hasWaits(group, partials)) group.waits.set(partials.source, waits);
+    group.lost.note(partials.timeMs, lost);
     await this.#record(group, group.pending.add(partials, record.offset, record.timestampMs));
   }
 
@@ -192,7 +188,6 @@ export class MergeRun {
       snapshotsMs: alerts.snapshotsMs,
       begunMs: this.past.beginnings.note(groups),
       silentTenants: tenants.silent,
-      periods: this.#periods,
       wentBack: this.#wentBack,
     };
     return { topic: settings.topics.rollups, partition: claim.partition, key: null, ...encodeCheckpoint(checkpoint) };
@@ -252,9 +247,4 @@ export class MergeRun {
 /** A source names its waits at the end of a tick's first step, and only the group's primary passes them on. */
 function hasWaits({ isPrimary }: GroupState, { position, isContinuation }: SourcePartials): boolean {
   return isPrimary && position !== undefined && isContinuation !== true;
-}
-
-/** Forward takes over the aggregates that an earlier release has computed here, once their periods are closed. */
-function closedPeriods({ periods }: Pick<Checkpoint, 'periods'>, retainedFromMs: number): Checkpoint['periods'] {
-  return periods.filter(({ lastMs }) => lastMs > retainedFromMs).map((period) => ({ ...period, isOpen: false }));
 }

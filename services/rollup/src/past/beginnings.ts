@@ -79,7 +79,7 @@ export class Beginnings {
     if (begunMs !== undefined) return new Beginnings(begunMs);
     const always = (old: readonly PlannedGroup[]): Beginnings =>
       new Beginnings(old.flatMap(keyedIn).map(({ key }) => [key, -Infinity]));
-    // A release that kept no beginnings ran the groups that have the name or the rules of one in its checkpoint.
+    // A checkpoint without beginnings stands for the groups that have the name or the rules of one that it lists.
     if (writtenAtMs !== undefined) {
       const halvesOf = (id: string): readonly string[] => [groupNameOf(id), id.slice(groupNameOf(id).length)];
       const known = new Set([...positions.keys()].flatMap(halvesOf));

@@ -1,18 +1,19 @@
-// The records follow `proto/avro/parts.avsc`. They are written and read here, because a wide rule has a million groups
-// in each evaluation, and a general codec would make several objects and strings of every label.
+// The records follow `proto/avro/parts.avsc`. Their first field, `tenants`, is written and read here, because a wide
+// rule has a million groups in each evaluation, and a general codec would make several objects of every label.
+import { Buffer } from 'node:buffer';
+
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import type { FloatHistogram } from '@tandem/prometheus/histogram';
 import { type Label, LabelBlock, LabelReader, setVarint, varintSize } from '@tandem/prometheus/series';
 import type { GroupPartial } from '@tandem/promql/aggregate';
-import { HEADER, headersOf, partsRecord, readHeader } from '@tandem/records';
-import { levelAt, type Position, slowestOf } from '@tandem/rules/lanes';
+import { type Parts, partsRecord } from '@tandem/records';
+import { levelAt, type Position } from '@tandem/rules/lanes';
 import { ByteReader, ByteWriter } from '@tandem/rules/parts';
 
 import type { SourcePartials } from '../pending/pending-evaluations.ts';
 import type { Wait } from '../schedule/waits.ts';
-import { type Loss, lossesHeaderOf } from './losses.ts';
-import { positionsHeaderOf, positionsOf } from './positions.ts';
-import { waitsHeaderOf } from './waits.ts';
+import type { Loss } from './losses.ts';
+import { decodeStepEnd, encodeStepEnd } from './step-end.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -22,9 +23,8 @@ const PIECE_BYTES = 400_000;
 /** A wide rule has hundreds of megabytes of records from this size on, which must not wait for the garbage collector. */
 const TRANSIENT_BYTES = 131_072;
 
-/** The header `lanes` of a step has its source's positions under these names. */
-const AFTER = '';
-const BEFORE = 'since';
+/** The marker and the fingerprint come before the first field. */
+const PROLOGUE_BYTES = 10;
 
 /** An array is a sequence of blocks, each with its count of items. An empty block ends it. */
 const ONE_ITEM = 1;
@@ -53,60 +53,23 @@ interface OutgoingPartials extends Pick<
   readonly lost?: readonly Loss[] | undefined;
 }
 
-/**
- * Encodes partials into as many records as needed, and always at least one. A tick stays open until its last lane is
- * sent, so a release without lanes takes all its steps as pieces of one evaluation.
- */
+/** Encodes partials into as many records as needed, and always at least one. */
 export function* encodePartials(
   group: string,
-  {
-    source,
-    timeMs,
-    dueAtMs,
-    tenants,
-    missing,
-    position = levelAt(timeMs),
-    isContinuation,
-    since,
-    waits = [],
-    lost = [],
-  }: OutgoingPartials,
+  partials: OutgoingPartials,
   topic: string,
   partition: number,
 ): Generator<OutgoingRecord, void, void> {
-  const positions = new Map([[AFTER, position]]);
-  if (since !== undefined) positions.set(BEFORE, since);
-  let isOpenAt = 0;
-  let piece = 0;
-  const begin = (): void => {
-    writer.length = 0;
-    writeText(group);
-    writer.signed(source);
-    writer.signed(timeMs);
-    isOpenAt = writer.length;
-    writer.unsigned(0);
+  const { source, timeMs, dueAtMs = null, isContinuation = false, tenants } = partials;
+  const { position = levelAt(timeMs), since, missing, waits = [], lost = [] } = partials;
+  let isFirst = true;
+  const finish = (end: Parts['end']): OutgoingRecord => {
+    const value = joinPartials(writer.written, { group, source, timeMs, isFirst, isContinuation, dueAtMs, end });
+    isFirst = false;
+    const record = { topic, partition, key: encoder.encode(group), value };
+    return value.length >= TRANSIENT_BYTES ? { ...record, isTransient: true } : record;
   };
-  const finish = (isLast: boolean): OutgoingRecord => {
-    writer.signed(END);
-    writer.written[isOpenAt] = Number(!isLast || slowestOf(position) < timeMs);
-    const { value, headers } = partsRecord.wrap(writer.written);
-    return {
-      topic,
-      partition,
-      key: encoder.encode(group),
-      value,
-      headers: {
-        ...headers,
-        ...headersOf({ dueAtMs }),
-        [HEADER.piece]: `${isContinuation === true ? '+' : ''}${piece++}`,
-        ...(isLast && positionsHeaderOf({ groups: positions, missing })),
-        ...(isLast && lossesHeaderOf(lost)),
-        ...(isLast && waitsHeaderOf([['', waits]])),
-      },
-      ...(value.length >= TRANSIENT_BYTES && { isTransient: true }),
-    };
-  };
-  begin();
+  writer.length = 0;
   for (const [tenant, leaves] of tenants) {
     if (leaves.size === 0) {
       beginTenant(tenant);
@@ -115,8 +78,8 @@ export function* encodePartials(
     for (const [leaf, groups] of leaves) {
       for (let next = 0; next < groups.length;) {
         if (writer.length >= PIECE_BYTES) {
-          yield finish(false);
-          begin();
+          yield finish(null);
+          writer.length = 0;
         }
         beginTenant(tenant);
         next = writeLeaf(leaf, groups, next);
@@ -124,7 +87,13 @@ export function* encodePartials(
       }
     }
   }
-  yield finish(true);
+  yield finish(encodeStepEnd({ position, since, missing, waits, lost }));
+}
+
+/** Returns the value of a record. `blocks` is the field `tenants` in Avro, without the empty block that ends it. */
+export function joinPartials(blocks: Uint8Array, fields: Omit<Parts, 'tenants'>): Uint8Array {
+  const { value } = partsRecord.encode({ ...fields, tenants: [] });
+  return Buffer.concat([value.subarray(0, PROLOGUE_BYTES), blocks, value.subarray(PROLOGUE_BYTES)]);
 }
 
 function beginTenant(tenant: string): void {
@@ -184,26 +153,32 @@ function writeText(text: string): void {
   writer.raw(bytes);
 }
 
-type DecodedPartials =
-  | { readonly ok: true; readonly group: string; readonly partials: SourcePartials }
-  | { readonly ok: false; readonly problem: string };
+interface ReadPartials {
+  readonly ok: true;
+  readonly group: string;
+  readonly partials: SourcePartials;
+  /** Only the last record of a step has waits and losses. */
+  readonly waits: readonly Wait[];
+  readonly lost: readonly Loss[];
+}
 
 /** Decodes a record of `partials`. Leaves are identified by their index in the rule group. */
-export function decodePartials(record: LogRecord): DecodedPartials {
-  const decoded = partsRecord.decodeWith(record, (body) => new PartialsReader(body).read());
-  if (!decoded.ok) return decoded;
-  const { group, isOpen, ...partials } = decoded.value;
-  const { headers } = record;
-  const { groups, missing } = positionsOf(headers);
-  const position = groups.get(AFTER) ?? (isOpen ? undefined : levelAt(partials.timeMs));
-  const piece = headers[HEADER.piece];
-  const step = {
-    isFirst: Number(piece) === 0,
-    since: groups.get(BEFORE),
-    isContinuation: piece?.startsWith('+'),
-    dueAtMs: readHeader(headers, 'dueAtMs'),
-  };
-  return { ok: true, group, partials: { ...partials, ...step, position, missing } };
+export function decodePartials(record: LogRecord): ReadPartials | { readonly ok: false; readonly problem: string } {
+  const first = partsRecord.decodeWith(record, (body) => {
+    const reader = new PartialsReader(body);
+    const tenants = reader.read();
+    // From the empty block that ends `tenants`, the body reads like that of a record without tenants.
+    return { tenants, rest: partsRecord.wrap(body.subarray(reader.at - 1)) };
+  });
+  if (!first.ok) return first;
+  const rest = partsRecord.decode(first.value.rest);
+  if (!rest.ok) return rest;
+  const { tenants } = first.value;
+  const { group, source, timeMs, isFirst, isContinuation, end } = rest.value;
+  const dueAtMs = rest.value.dueAtMs ?? undefined;
+  const { position, since, missing, waits = [], lost = [] } = end === null ? {} : decodeStepEnd(end);
+  const partials = { source, timeMs, tenants, isFirst, isContinuation, dueAtMs, position, since, missing };
+  return { ok: true, group, partials, waits, lost };
 }
 
 class PartialsReader extends ByteReader {
@@ -218,8 +193,7 @@ class PartialsReader extends ByteReader {
   }
 
   /** @throws {RangeError} if the record is damaged */
-  read(): Pick<SourcePartials, 'source' | 'timeMs' | 'tenants'> & { readonly group: string; readonly isOpen: boolean } {
-    const head = { group: this.#text(), source: this.signed(), timeMs: this.signed(), isOpen: this.unsigned() > 0 };
+  read(): SourcePartials['tenants'] {
     const tenants = new Map<string, Map<number, GroupPartial[]>>();
     this.#each(() => {
       const tenant = this.#text();
@@ -232,7 +206,7 @@ class PartialsReader extends ByteReader {
         this.#each(() => groups.push(this.#group()));
       });
     });
-    return { ...head, tenants };
+    return tenants;
   }
 
   #each(readItem: () => unknown): void {

@@ -4,7 +4,7 @@ import type { PartSeries } from '@tandem/rules/parts';
 import type { SharedParts } from '../long-windows/long-windows.ts';
 import { type Author, type IndexedPart, SAVED_STAGE, SERVICE_WRITER } from '../long-windows/part-index.ts';
 import { PartStore, type PartStoreOptions } from '../long-windows/part-store.ts';
-import { parseSave, type Save } from './save.ts';
+import type { Save } from './save.ts';
 
 export interface SaveStoreOptions extends SharedParts, Pick<PartStoreOptions, 'log' | 'topics' | 'commit' | 'signal'> {
   readonly partition: number;
@@ -43,10 +43,7 @@ export class SaveStore {
     const own = this.#stored().filter(({ layout }) => layout === this.#author.layout);
     return own
       .sort((a, b) => a.sequence - b.sequence)
-      .flatMap((part) => {
-        const save = parseSave(part.save);
-        return save === undefined ? [] : [{ ...save, part }];
-      });
+      .flatMap((part) => (part.save === null ? [] : [{ ...part.save, part }]));
   }
 
   /** Returns whether all of it could be read. */
@@ -65,8 +62,8 @@ export class SaveStore {
     const used = new Set(this.#stored().map(({ fromMs }) => fromMs));
     let number = 0;
     while (used.has(number)) number++;
-    const { part, bytes } = await this.#parts.writeRecords({ level: 0, fromMs: number }, series, 0);
-    await commit([index.addition(part, bytes, JSON.stringify(describe()))]);
+    const part = await this.#parts.writeRecords({ level: 0, fromMs: number }, series, 0);
+    await commit([index.addition({ ...part, save: describe() })]);
   }
 
   /** Deletes all other saves of this partition, and those of earlier layouts. */

@@ -109,7 +109,7 @@ export class SourceSaves {
     if (!this.#isFor(windows) || windows.lacksSavedSeries) return;
     const { nowMs: streamMs, until, appendedMs, marks } = this.#time;
     const wholeFromMs = last === undefined ? inMemoryFromMs : last.streamMs + windows.reachMs;
-    const save = { from: last?.until, until, appendedMs, wholeFromMs, marks, streamMs };
+    const save = { from: last?.until ?? null, until, appendedMs, wholeFromMs, marks, streamMs };
     await this.#store.write(windows.unsaved(last === undefined), () => {
       // A leaf can give way to the memory budget between two transactions.
       const written = { ...save, selectors: windows.lacksSavedSeries ? [] : windows.savedSelectors };

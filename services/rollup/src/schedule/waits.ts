@@ -2,7 +2,7 @@
 import type { Lane } from '@tandem/rules/lanes';
 
 /** What a lane may wait for. The names are stored. */
-export const WAIT_REASONS = ['results', 'outage', 'backlog', 'silence', 'standby', 'series', 'watermark'] as const;
+export const WAIT_REASONS = ['results', 'outage', 'backlog', 'silence', 'order', 'series', 'watermark'] as const;
 
 export type WaitReason = (typeof WAIT_REASONS)[number];
 
@@ -32,6 +32,6 @@ export function reasonOf(slowest: Slowest): WaitReason {
   if (slowest.owesOutage) return 'outage';
   if (slowest.isSilent) return 'silence';
   if (slowest.hasBacklog) return 'backlog';
-  if (slowest.isHeld) return 'standby';
+  if (slowest.isHeld) return 'order';
   return slowest.hasSeriesDue ? 'series' : 'watermark';
 }

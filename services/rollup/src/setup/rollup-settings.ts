@@ -51,7 +51,6 @@ export function rollupSettings(config: RollupConfig): RollupSettings {
     quietCommitMs: stream.driver === 'kafka' ? QUIET_COMMIT_MS : undefined,
     stalledAfterMs: STALLED_AFTER_MS,
     pending: PENDING,
-    retentionMs: stream.samples_retention_time,
     windowsMaxBytes: stream.windows_retention_size,
     maxDecodedBytes: ingest.max_decoded_size,
   };

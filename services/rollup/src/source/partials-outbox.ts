@@ -3,7 +3,7 @@ import { distribute } from '@tandem/rules/source';
 import { primaryPartitionOf } from '@tandem/rules/groups';
 import { type Position, slowestOf } from '@tandem/rules/lanes';
 
-import { type Loss, shortagesAsLosses } from '../records/losses.ts';
+import type { Loss } from '../records/losses.ts';
 import { encodePartials } from '../records/partials.ts';
 import type { SourceEvaluation } from '../schedule/source-evaluator.ts';
 import type { Wait } from '../schedule/waits.ts';
@@ -11,11 +11,6 @@ import type { Wait } from '../schedule/waits.ts';
 /** A transaction is committed once it has this many records or bytes. A write to the embedded log waits for it. */
 const MAX_RECORDS = 500;
 const MAX_BYTES = 2 * 1_048_576;
-/**
- * A merge partition's share of an evaluation is divided among transactions only beyond this size. Earlier releases
- * would count its first records twice if it had to be sent again.
- */
-const MAX_SHARE_BYTES = 8 * 1_048_576;
 
 interface Destination {
   readonly source: number;
@@ -58,38 +53,21 @@ export class PartialsOutbox {
     const { topic, partitions, isChanging = false, ...step } = destination;
     const { position, since, isContinuation = false } = step;
     const isBetween = isContinuation && since === undefined && position !== undefined && slowestOf(position) < timeMs;
-    const { shares, failing } = distribute(group, evaluation.tenants, partitions);
-    const lost = [...(step.lost ?? []), ...shortagesAsLosses(failing, timeMs)];
+    const shares = distribute(group, evaluation.tenants, partitions);
     const encode = (tenants: SourceEvaluation['tenants'], partition: number): Iterable<OutgoingRecord> =>
-      encodePartials(group.id, { timeMs, tenants, missing, ...step, lost }, topic, partition);
+      encodePartials(group.id, { timeMs, tenants, missing, ...step }, topic, partition);
     // Most merge partitions only learn where the source stands, and that record is the same for all of them.
     let withoutPartials: readonly OutgoingRecord[] | undefined;
     for (const [partition, tenants] of shares.entries()) {
       const isEmpty = tenants.size === 0 && (step.lost?.length ?? 0) === 0;
       if (isBetween && isEmpty && !isChanging && partition !== primaryPartitionOf(group, partitions)) continue;
-      if (this.#bytes >= MAX_BYTES) await commit();
-      if (tenants.size > 0) {
-        await this.#addShare(encode(tenants, partition), commit);
-        continue;
-      }
-      withoutPartials ??= [...encode(tenants, partition)];
-      for (const record of withoutPartials) this.#push({ ...record, partition });
-    }
-  }
-
-  async #addShare(records: Iterable<OutgoingRecord>, commit: () => Promise<void>): Promise<void> {
-    const undivided: OutgoingRecord[] = [];
-    let shareBytes = 0;
-    for (const record of records) {
-      undivided.push(record);
-      shareBytes += record.value?.length ?? 0;
-      if (shareBytes <= MAX_SHARE_BYTES) continue;
-      for (const each of undivided.splice(0)) {
+      const records =
+        tenants.size > 0 ? encode(tenants, partition) : (withoutPartials ??= [...encode(tenants, partition)]);
+      for (const record of records) {
         if (this.#bytes >= MAX_BYTES) await commit();
-        this.#push(each);
+        this.#push({ ...record, partition });
       }
     }
-    for (const each of undivided) this.#push(each);
   }
 
   #push(record: OutgoingRecord): void {

@@ -124,8 +124,8 @@ export function timesOf(positions: ReadonlyMap<string, Position>): number[] {
 }
 
 /**
- * Earlier releases gave all groups with a history the longest query offset. The watermark therefore does not tell how
- * far those with a shorter one have come.
+ * A group with a history may have run with the longest query offset of all such groups, as each did in formats 1 to 6.
+ * The watermark therefore does not tell how far one with a shorter offset has come.
  */
 function progressOfOnceSlower(
   groups: readonly PlannedGroup[],

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { until } from '@tandem/testing';
 
+import { decodeCheckpoint, encodeCheckpoint } from '../../src/checkpoint/format.ts';
 import { snapshotsIn, summaryOf } from '../alerting/alerting-pipeline.ts';
 import { PARTITIONS } from '../pipeline.ts';
 import { alertsOf, Scraped } from './new-rules.ts';
@@ -278,14 +279,14 @@ test('the rules of a new log fire as in a Prometheus that has just started', asy
   expect(log.reported('incompleteUntil')).toEqual({});
 });
 
-test('rules that ran under a version which kept no beginnings go on firing', async () => {
+test('the rules of a checkpoint without beginnings go on firing', async () => {
   const running = alertsOf({ NoJob: 'absent_over_time(backup_running[100m]) and on () kept == 42' }, 'running');
   await runFor(125, running);
   await log.endInstance('stopped');
   log.forget(50);
   for (let partition = 0; partition < PARTITIONS; partition++) {
-    for (const { headers } of log.storage.partition('rollups', partition).records)
-      Reflect.deleteProperty(headers, 'begun');
+    const last = log.storage.partition('rollups', partition).records.at(-1);
+    Object.assign(last ?? {}, encodeCheckpoint({ ...decodeCheckpoint(last), begunMs: undefined }));
   }
   const { records } = log.storage.partition('window-index', 0);
   records.splice(

@@ -54,7 +54,7 @@ describe('the partials of a source', () => {
     expect(Math.max(...sizes)).toBeLessThan(1_000_000);
   });
 
-  test('are what the schema says, so that other releases read them and we read theirs', () => {
+  test('are what the schema says', () => {
     const texts = ['', 'a', 'abcd', 'abcde', 'größe', '\u{feff}x', '🔥'.repeat(40), 'x'.repeat(20_000)];
     const groups = texts.map((text, index) => ({
       labels: texts.slice(0, index).map((value) => ({ name: `n${text}`, value })),
@@ -64,15 +64,28 @@ describe('the partials of a source', () => {
       ['ü', new Map([[3, groups]])],
       ['idle', new Map()],
     ]);
-    const sent = { source: 2, timeMs: 1_700_000_000_000, tenants };
-    const [ours] = encodePartials('f;g;1', sent, 'partials', 1);
+    const sent = {
+      source: 2,
+      timeMs: 1_700_000_000_000,
+      tenants,
+      isContinuation: true,
+      dueAtMs: 1_700_000_002_000,
+      position: { atMs: 1_700_000_060_000, behind: new Map([['ü\neu', 1_700_000_000_000]]) },
+      since: levelAt(1_699_999_940_000),
+      missing: new Map([['ü\nus', 5]]),
+    };
+    const waits = [{ lane: 'ü\neu', reason: 'backlog', cluster: 'eu' }] as const;
+    const lost = [{ of: { tenant: 'ü', cluster: 'us' }, fromMs: 1, lastMs: 2, toMs: 3 }];
+    const [ours] = encodePartials('f;g;1', { ...sent, waits, lost }, 'partials', 1);
     const bySchema = partsRecord.decode({ value: ours?.value ?? null, headers: ours?.headers ?? {} });
     if (!bySchema.ok) throw new Error(bySchema.problem);
     const record = { offset: 0, timestampMs: 0, key: null, ...partsRecord.encode(bySchema.value) };
     expect(decodePartials(record)).toEqual({
       ok: true,
       group: 'f;g;1',
-      partials: { ...sent, position: levelAt(sent.timeMs), isFirst: false },
+      partials: { ...sent, isFirst: true },
+      waits,
+      lost,
     });
     expect(decodePartials({ ...record, value: record.value.subarray(0, -100) }).ok).toBe(false);
   });

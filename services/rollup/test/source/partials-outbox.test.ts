@@ -27,10 +27,6 @@ async function transactionsOf(length: number): Promise<readonly (readonly Outgoi
   return transactions;
 }
 
-test('a share of up to 8 MiB leaves in one transaction, as earlier releases need it', async () => {
-  expect(await transactionsOf(160)).toHaveLength(1);
-});
-
 test('a wide evaluation leaves in bounded transactions, and counts once if it is interrupted and sent again', async () => {
   const transactions = await transactionsOf(SERIES);
   const sizes = transactions.map((records) => records.reduce((sum, { value }) => sum + (value?.length ?? 0), 0));

@@ -18,7 +18,18 @@ import { CONFIG, configOf, PREFIX, readAll, topic } from '../layout/layout-fixtu
 import { contents } from './contents.ts';
 
 const TIMEOUT_MS = 300_000;
-const PART = { stage: 'source', layout: 0, partition: 1, writer: 'rollup', level: 0, fromMs: 0, keepMs: 1, records: 2 };
+const PART = {
+  stage: 'source',
+  layout: 0,
+  partition: 1,
+  writer: 'rollup',
+  level: 0,
+  fromMs: 0,
+  keepMs: 1,
+  records: 2,
+  bytes: 9,
+  save: null,
+};
 
 const REGISTRY = [
   {

@@ -16,10 +16,11 @@ import {
   topicSettings,
 } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { clusterKey, COMMAND_KIND, commandRecord, HEADER, isBody, rollupProgressRecord } from '@tandem/records';
+import { clusterKey, COMMAND_KIND, commandRecord, HEADER, isBody } from '@tandem/records';
 import { decode, decompress } from '@tandem/remote-write';
 import { ActiveRules, createRollup, readRecordedIds, type RollupSettings, stillRunning } from '@tandem/rollup';
 import { rollupSettings } from '@tandem/rollup/setup';
+import { decodeCheckpoint } from '@tandem/rollup/stored';
 import { namesAfter, readRules, type RollupRules } from '@tandem/rule-sources';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { type Clock, SYSTEM_CLOCK } from '@tandem/runtime/time';
@@ -315,9 +316,8 @@ export class Stage {
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const { end } = await this.#log.bounds(topic, partition);
       const last = await lastRecordBefore(this.#log, { topic, partition, signal: new AbortController().signal }, end);
-      const progress = last && rollupProgressRecord.decode(last);
-      const groups = Object.entries(progress?.ok === true ? progress.value.groups : {});
-      leastMs = Math.min(leastMs, groups.find(([id]) => id.includes(`;${rule};`))?.[1] ?? -Infinity);
+      const [, position] = [...decodeCheckpoint(last).positions].find(([id]) => id.includes(`;${rule};`)) ?? [];
+      leastMs = Math.min(leastMs, position?.atMs ?? -Infinity, ...(position?.behind.values() ?? []));
     }
     return (leastMs - START_MS) / 1000;
   }
