@@ -127,7 +127,7 @@ async function record(driver: Driver, site: Site): Promise<void> {
   }
   await leaveBacklog(site, scrapes);
   const reports = await collect(REPORTS, async (command) => JSON.parse(await site.run(command, OLD_TANDEM)) as object);
-  const formats = HAS_HELD_WORK && { formats: await countFormats(await openLog(site, clock, kafka?.brokers), commit) };
+  const formats = HAS_CHANGES && { formats: await countFormats(await openLog(site, clock, kafka?.brokers)) };
   await kafka?.kill();
   await save(driver, {
     firstScrapeMs: scrapes.firstMs,
