@@ -67,7 +67,7 @@ export function clusterOutput(
     failoverTimeoutMs,
     sourceOffset: source.offset,
     shards,
-    verdicts: verdicts.map((report) => ({ lostTargets: 0, ...report })),
+    verdicts,
     unheardMs: unheardMs ?? null,
     behindMs: behindMs === undefined ? null : Math.floor(behindMs),
     hasSenders: state.own !== null,

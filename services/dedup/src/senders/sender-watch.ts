@@ -1,4 +1,7 @@
 import type { SeriesTable } from '@tandem/prometheus/series';
+import { isUpKey } from '@tandem/remote-write';
+
+import { type ElectedProgress, TargetComparison } from './target-comparison.ts';
 
 export type SenderVerdict =
   | 'ok'
@@ -16,6 +19,8 @@ export interface SenderReport {
   readonly verdict: SenderVerdict;
   /** Its clock's lead over the slowest replica or the log, or 0. */
   readonly aheadMs: number;
+  /** For a standby with other targets, how many targets of the cluster are lost. Otherwise it is 0. */
+  readonly lostTargets: number;
 }
 
 /** The fields of a record that verdicts use. All times are Unix ms. */
@@ -69,19 +74,20 @@ interface WatchedSender {
   isRetry: boolean;
   /** The checksums of its latest records. */
   readonly checksums: number[];
-  /** The first timestamp of each `up` that the elected replica may lack, by its key. */
-  readonly suspects: Map<number, number>;
 }
 
 /** Checks one cluster's senders for misconfiguration in windows of log time. Verdicts never affect the output. */
 export class SenderWatch {
   readonly #senders = new Map<string, WatchedSender>();
+  readonly #targets = new TargetComparison();
+  #nowMs = 0;
   #windowFromMs: number | undefined;
   #windows = 0;
 
   /** Observes a record of any replica. */
   observe(record: WatchedRecord): void {
     const { replica, timestampMs, receivedAtMs, maxTimestampMs = -Infinity, samples = 0, checksum } = record;
+    this.#nowMs = timestampMs;
     this.#turn(timestampMs);
     const sender = this.#senders.get(replica) ?? this.#add(record);
     const current = (sender.current ??= { ...NOTHING });
@@ -108,26 +114,21 @@ export class SenderWatch {
     if (series.filter(isUneven).length >= UNEVEN_SHARE * series.length) current.unevenChecks++;
   }
 
-  /**
-   * Clears the suspicion of the targets in a record of the elected replica. What that replica has suspected as a standby
-   * was about its predecessor.
-   */
+  /** Takes the keys of the targets in a record of the elected replica. */
   sentByElected(replica: string, keys: readonly number[]): void {
-    for (const [name, { suspects }] of this.#senders) {
-      if (suspects.size === 0) continue;
-      if (name === replica) suspects.clear();
-      else for (const key of keys) suspects.delete(key);
-    }
+    this.#targets.sentByElected(replica, keys.filter(isUpKey), this.#nowMs);
   }
 
-  suspectsOf(replica: string): Map<number, number> | undefined {
-    return this.#senders.get(replica)?.suspects;
-  }
-
-  /** Notes that a standby has targets that the elected replica lacks. */
-  foundOtherTargets(replica: string): void {
+  /** Takes the keys of the `up` series in a standby's record, apart from those that it ends. */
+  sentByStandby(
+    replica: string,
+    keys: Readonly<Record<'ups' | 'ended', readonly number[]>>,
+    elected: ElectedProgress,
+  ): void {
+    for (const up of keys.ended) this.#targets.ended(up);
+    const isLacking = this.#targets.sentByStandby(replica, keys.ups, elected, this.#nowMs);
     const current = this.#senders.get(replica)?.current;
-    if (current !== undefined) current.hasOtherTargets = true;
+    if (current !== undefined) current.hasOtherTargets ||= isLacking;
   }
 
   /** Returns a verdict for each replica once the first window has ended. */
@@ -137,7 +138,8 @@ export class SenderWatch {
     const slowestMs = Math.max(0, ...seen.map(({ floorMs }) => floorMs).filter(Number.isFinite));
     return seen.map((tally) => {
       const aheadMs = aheadBy(tally.floorMs, slowestMs);
-      return { replica: tally.replica, verdict: decideVerdict(tally, aheadMs, seen.length), aheadMs };
+      const lostTargets = tally.hasOtherTargets ? this.#targets.lostTargets(this.#nowMs) : 0;
+      return { replica: tally.replica, verdict: decideVerdict(tally, aheadMs, seen.length), aheadMs, lostTargets };
     });
   }
 
@@ -148,11 +150,9 @@ export class SenderWatch {
     const stale = timestampMs >= this.#windowFromMs + 2 * WATCH_WINDOW_MS;
     this.#windowFromMs = timestampMs;
     this.#windows = stale ? 0 : this.#windows + 1;
+    this.#targets.forget(timestampMs);
     for (const [replica, sender] of this.#senders) {
       if (stale || sender.current === undefined) this.#senders.delete(replica);
-      for (const [up, firstMs] of sender.suspects) {
-        if (firstMs < sender.lastMs - 2 * WATCH_WINDOW_MS) sender.suspects.delete(up);
-      }
       sender.before = sender.current;
       sender.current = undefined;
     }
@@ -167,7 +167,6 @@ export class SenderWatch {
       lastMs: timestampMs,
       isRetry: false,
       checksums: [],
-      suspects: new Map(),
     };
     this.#senders.set(replica, sender);
     return sender;
