@@ -13,7 +13,7 @@ import { every, inTurn } from '@tandem/runtime/time';
 import { Backlog } from './queue/backlog.ts';
 import { InterruptedError } from './queue/concurrently.ts';
 import type { Pace } from './queue/pace.ts';
-import { LEFT_OUT, Progress } from './queue/progress.ts';
+import { Progress } from './queue/progress.ts';
 import type { RoundGate } from './queue/round-gate.ts';
 import { RoundSender, type RoundSenderOptions } from './queue/round-sender.ts';
 import { Wakeup } from './queue/wakeup.ts';
@@ -86,8 +86,8 @@ export class PartitionForwarder {
     this.#readUpTo = claim.position;
     this.#committed = claim.position;
     this.#committedProgress = claim.progress;
-    const leftOut = limits.protocol === 'v1' && !target.sendNativeHistograms ? LEFT_OUT.all : LEFT_OUT.none;
-    this.#inherited = Progress.decode(claim.progress, claim.position, target.relabelingDigest, leftOut);
+    const sendsHistograms = limits.protocol !== 'v1' || target.sendNativeHistograms;
+    this.#inherited = Progress.decode(claim.progress, claim.position, target.relabelingDigest, sendsHistograms);
   }
 
   /** Runs until the selection is delivered, forwarding stops or the claim ends. Rejects if a read or commit fails. */

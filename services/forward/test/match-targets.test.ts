@@ -51,7 +51,7 @@ test.each<[string, readonly string[], Record<string, string>]>([
   ['a store on the loopback address of another machine is another', ['a=x@one', 'b=x@two', 'a=x@one'], { a: 'a' }],
   ['and its target is new', ['a=x@one', 'b=x@two'], { b: 'b' }],
   ['a second machine follows a rename that the first has registered', ['a=x@one', 'b=x@one', 'b=x@two'], { b: 'a' }],
-  ['a target of an earlier version keeps its position', ['a=x!', 'b=x!'], { b: 'b' }],
+  ['a target that the registry has lost keeps its position', ['a=x!', 'b=x!'], { b: 'b' }],
 ])('%s', (_, configurations, ids) => {
   const configured = registered(configurations).filter(({ isRemoved }) => !isRemoved);
   expect(Object.fromEntries(configured.map(({ name, id }) => [name, id]))).toEqual(ids);

@@ -2,16 +2,22 @@
 import { LogError, MAX_PROGRESS_LENGTH, type ProgressReader, topicName } from '@tandem/log';
 import { z } from 'zod';
 
+/** The times of a backlog's samples, Unix ms. */
+export interface Backlog {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 export interface KnownTarget {
   /** Names its consumer group, its aggregates and its rejects for good. It is its first name, unless that was taken. */
   readonly id: string;
   readonly name: string;
   /** A hash of the store that it writes to, and of the samples that it gets. */
   readonly store: string;
-  /** A hash of the store alone. Like `address`, it is absent if an earlier version registered the target. */
-  readonly place?: string | undefined;
-  /** A hash of the store's URL, without the credentials and headers that can choose a tenant behind it. */
-  readonly address?: string | undefined;
+  /** A hash of the store alone, or empty if that is not known. */
+  readonly place: string;
+  /** A hash of the store's URL, without the credentials and headers that can choose a tenant behind it, or empty. */
+  readonly address: string;
   /** A hash of the machine's name if the store is at a loopback address, or else empty. */
   readonly host: string;
   /** Whether the configuration that was registered last lacks it. */
@@ -20,14 +26,28 @@ export interface KnownTarget {
   readonly startFrom: string;
   /** It gets the records from this append time on, Unix ms. 0 stands for the oldest. */
   readonly startMs: number;
+  /** What it had not got when it was removed, if that is worth telling. */
+  readonly backlog?: Backlog | undefined;
 }
 
 /** The configured targets come first, and then the removed ones, newest first. */
 export type TargetRegistry = readonly KnownTarget[];
 
-const VERSION = 1;
-const row = z.tuple([z.string(), z.string(), z.string(), z.string(), z.literal([0, 1]), z.string(), z.number()]);
-const stored = z.tuple([z.literal(VERSION), z.array(row.rest(z.unknown()))]);
+/** A row has the fields of a {@link KnownTarget} in their order. Its name is empty if that is its ID. */
+const stored = z.array(
+  z.tuple([
+    z.string(),
+    z.string(),
+    z.string(),
+    z.string(),
+    z.string(),
+    z.string(),
+    z.literal([0, 1]),
+    z.string(),
+    z.number(),
+    z.tuple([z.number(), z.number()]).optional(),
+  ]),
+);
 
 /**
  * Forward stores the registry in the offset metadata of a consumer group, which needs no further ACL. Only the instance
@@ -68,21 +88,19 @@ export async function readRegistryText(log: ProgressReader, prefix: string): Pro
 }
 
 export function decodeRegistry(text: string | undefined): TargetRegistry {
-  const [, rows = []] = stored.safeParse(parseJson(text)).data ?? [];
-  return rows.map(([id, name, store, host, removed, startFrom, startMs, ...later]) => {
-    const [place, address] = later.filter((column) => typeof column === 'string');
-    return {
-      id,
-      name: name === '' ? id : name,
-      store,
-      place,
-      address,
-      host,
-      isRemoved: removed === 1,
-      startFrom,
-      startMs,
-    };
-  });
+  const rows = stored.safeParse(parseJson(text)).data ?? [];
+  return rows.map(([id, name, store, place, address, host, removed, startFrom, startMs, times]) => ({
+    id,
+    name: name === '' ? id : name,
+    store,
+    place,
+    address,
+    host,
+    isRemoved: removed === 1,
+    startFrom,
+    startMs,
+    backlog: times && { fromMs: times[0], untilMs: times[1] },
+  }));
 }
 
 /** If not all fit, it leaves out removed targets first, and then those that their names alone would find again. */
@@ -93,12 +111,12 @@ export function encodeRegistry(registry: TargetRegistry): string {
   };
   const rows = registry
     .toSorted((a, b) => rank(a) - rank(b))
-    .map(({ id, name, store, place, address, host, isRemoved, startFrom, startMs }) => {
-      const row = [id, name === id ? '' : name, store, host, Number(isRemoved), startFrom, startMs];
-      return place === undefined ? row : [...row, place, address];
+    .map(({ id, name, store, place, address, host, isRemoved, startFrom, startMs, backlog }) => {
+      const row = [id, name === id ? '' : name, store, place, address, host, Number(isRemoved), startFrom, startMs];
+      return backlog === undefined ? row : [...row, [backlog.fromMs, backlog.untilMs]];
     });
-  while (JSON.stringify([VERSION, rows]).length > MAX_PROGRESS_LENGTH) rows.pop();
-  return JSON.stringify([VERSION, rows]);
+  while (JSON.stringify(rows).length > MAX_PROGRESS_LENGTH) rows.pop();
+  return JSON.stringify(rows);
 }
 
 export function idOfTarget(registry: TargetRegistry, name: string): string {

@@ -1,14 +1,12 @@
-import { compareText, type Label } from '@tandem/prometheus/series';
-import { seriesKey } from '@tandem/promql';
+import { compareText } from '@tandem/prometheus/series';
 import { entryOf } from '@tandem/runtime/maps';
 
 import type { MetricKind } from '../entries/index.ts';
 import type { Arrival, Schedule } from '../forms/schedule.ts';
 import type { Cluster } from './cluster.ts';
-import type { Output } from './output.ts';
 import { RecordReader } from './record-reader.ts';
 import type { Room } from './room.ts';
-import type { Point, Written } from './slot.ts';
+import type { Written } from './slot.ts';
 import { Tenant } from './tenant.ts';
 
 /** New samples of an aggregate, or of one of its late series. */
@@ -17,18 +15,11 @@ export interface Closed extends Written {
   readonly kind: MetricKind | undefined;
 }
 
-/** The last sample that rollup has written of an aggregate. */
-export interface InheritedSample extends Point {
-  readonly tenant: string;
-  readonly labels: readonly Label[];
-}
-
 export interface AggregationOptions {
   readonly schedule: Schedule;
   readonly room: Room;
   /** When the log was last restored from a backup, Unix ms. */
   readonly restoredMs?: number | undefined;
-  readonly inherited?: readonly InheritedSample[];
 }
 
 /** The samples of one call fit into a transaction. */
@@ -44,14 +35,12 @@ export class Aggregation {
   readonly room: Room;
   readonly #schedule: Schedule;
   readonly #restoredMs: number;
-  readonly #inherited: ReadonlyMap<string, Point>;
 
-  constructor({ schedule, room, restoredMs = -Infinity, inherited = [] }: AggregationOptions) {
+  constructor({ schedule, room, restoredMs = -Infinity }: AggregationOptions) {
     this.room = room;
     room.watch(this.tenants);
     this.#schedule = schedule;
     this.#restoredMs = restoredMs;
-    this.#inherited = new Map(inherited.map((sample) => [sample.tenant + seriesKey(sample.labels), sample]));
   }
 
   get isEmpty(): boolean {
@@ -59,7 +48,7 @@ export class Aggregation {
   }
 
   tenantOf(name: string): Tenant {
-    return entryOf(this.tenants, name, () => new Tenant(name, (output, key) => this.#begin(output, name + key)));
+    return entryOf(this.tenants, name, () => new Tenant(name));
   }
 
   /** Returns a reader for a record's body, unless no entries apply to it. */
@@ -98,16 +87,5 @@ export class Aggregation {
 
   forget(nowMs: number): void {
     for (const tenant of this.tenants.values()) tenant.forget(nowMs, (metric) => this.room.keepingOf(metric));
-  }
-
-  /** An aggregate goes on where rollup has left it. */
-  #begin(output: Output, key: string): void {
-    const last = this.#inherited.get(key);
-    output.countedMs = last?.timeMs ?? this.#schedule.inherited?.lastMs ?? 0;
-    output.cutMs = output.countedMs;
-    output.timeMs = last?.timeMs ?? 0;
-    output.total = last?.value;
-    output.totalMs = output.timeMs;
-    output.isStale = last?.value === undefined;
   }
 }

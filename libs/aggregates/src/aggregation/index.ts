@@ -1,10 +1,4 @@
-export {
-  Aggregation,
-  type AggregationOptions,
-  type Closed,
-  type InheritedSample,
-  MAX_CLOSED_SAMPLES,
-} from './aggregation.ts';
+export { Aggregation, type AggregationOptions, type Closed, MAX_CLOSED_SAMPLES } from './aggregation.ts';
 export { Reviewer } from './reviewer.ts';
 export { Room } from './room.ts';
 export { restoreInto, snapshotOf } from './snapshot.ts';

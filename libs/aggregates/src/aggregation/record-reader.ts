@@ -77,8 +77,8 @@ export class RecordReader implements SampleReader {
     const isSame = metric === this.#placed?.metric;
     this.#placed = placed;
     if (isSame) return;
-    const { tenant, schedule, version, arrival } = this.#options;
-    this.#form = metric && schedule.formOf(version, metric, arrival.appendedMs);
+    const { tenant, schedule, arrival } = this.#options;
+    this.#form = metric && schedule.formOf(metric, arrival.appendedMs);
     metric?.cluster.noteArrival(arrival);
     if (metric?.judge.evidence.timing.isEmpty === true)
       this.lacksMetadata ||= tenant.types.of(metric.name).declared === undefined;
@@ -92,7 +92,7 @@ export class RecordReader implements SampleReader {
     this.#unplaced = undefined;
     if (former === undefined && scope !== undefined && !room.admits(tenant, scope.key, labels)) {
       this.#turnTo(undefined);
-      this.#isLeftOut = schedule.formOf(version, scope, arrival.appendedMs) !== undefined;
+      this.#isLeftOut = schedule.formOf(scope, arrival.appendedMs) !== undefined;
       if (this.#isLeftOut) tenant.findOutput(scope, labels)?.miss(timeMs, arrival.appendedMs);
       if (arrival.appendedMs >= (schedule.crowdedOutMs(scope.key) ?? Infinity)) tenant.passOver(high, low, version);
       return;

@@ -21,7 +21,6 @@ type StoredOutput = StoredMetric['outputs'][number];
 type StoredStretch = StoredOutput['waiting'][number];
 
 const STATES = ['raw', 'taken', 'ended', 'moved'] as const;
-const BASE_KIND = 'late-base';
 const HINTS: readonly ResetHint[] = ['unknown', 'reset', 'not-reset', 'gauge'];
 
 /** Yields the state in parts. The aggregation must not change meanwhile. */
@@ -34,8 +33,7 @@ export function* snapshotOf({ tenants }: Aggregation): Generator<AggregatorState
       let outputs: StoredOutput[] | undefined;
       for (const output of metric.outputs.values()) {
         if (outputs === undefined) part.push(storedMetric(metric, (outputs = []), storedJobs));
-        const stored = storedOutput(output);
-        outputs.push(stored, ...storedBases(output, stored));
+        outputs.push(storedOutput(output));
         if ((size += output.members.length + 1) < SERIES_PER_PART) continue;
         yield { metrics: part };
         [part, size, outputs] = [[], 0, undefined];
@@ -47,30 +45,23 @@ export function* snapshotOf({ tenants }: Aggregation): Generator<AggregatorState
 
 /** Adds the next part of a snapshot to an aggregation that has read nothing else. */
 export function restoreInto(aggregation: Aggregation, { metrics }: AggregatorState): void {
-  for (const { key, entryType, versionMs, continuedMs, outputs, ...times } of metrics) {
-    // Earlier releases store a cluster's `up` series as a metric without aggregates.
-    if (outputs.length === 0) continue;
+  for (const { key, entryType, versionMs, continuedMs, outputs, ...clusterTimes } of metrics) {
     const tenant = aggregation.tenantOf(metricNameOf(key)[0]);
     const metric = tenant.metricOf(key);
     Object.assign(metric, { versionMs, entryType: METRIC_KINDS.find((kind) => kind === entryType) });
-    const { newestMs, heardMs: beganMs, pausedMs: completeMs, resumedMs, lateMs: behindAtMs } = times;
-    Object.assign(metric.cluster, { newestMs, beganMs, completeMs, resumedMs, behindAtMs });
+    Object.assign(metric.cluster, clusterTimes);
     for (const timeMs of continuedMs) metric.job.continuedMs.add(timeMs);
-    let last: Output | undefined;
-    for (const stored of outputs) {
-      if (stored.kind === BASE_KIND) restoreBase(stored, last);
-      else last = restoreOutput(stored, metric, tenant);
-    }
+    for (const stored of outputs) restoreOutput(stored, metric, tenant);
   }
 }
 
 /** Only the first metric of a job has its scrapes. */
 function storedMetric(metric: Metric, outputs: StoredOutput[], storedJobs: Set<Job>): StoredMetric {
   const { key, entryType = '', versionMs, cluster, job } = metric;
-  const { newestMs, beganMs: heardMs, completeMs: pausedMs, resumedMs, behindAtMs: lateMs } = cluster;
+  const { newestMs, beganMs, completeMs, resumedMs, behindAtMs } = cluster;
   const continuedMs = storedJobs.has(job) ? [] : [...job.continuedMs];
   storedJobs.add(job);
-  return { key, entryType, versionMs, newestMs, heardMs, pausedMs, resumedMs, lateMs, continuedMs, outputs };
+  return { key, entryType, versionMs, newestMs, beganMs, completeMs, resumedMs, behindAtMs, continuedMs, outputs };
 }
 
 function storedOutput(output: Output): StoredOutput {
@@ -122,27 +113,7 @@ function storedOutput(output: Output): StoredOutput {
   };
 }
 
-/**
- * The base of a late series follows its aggregate as one without series, which earlier releases read and soon drop. It has
- * the name as its only label, and the index of the late series in `intervalMs`.
- */
-function storedBases({ late, droppedLabel }: Output, stored: StoredOutput): readonly StoredOutput[] {
-  if (late === undefined) return [];
-  const empty = { ...stored, kind: BASE_KIND, members: [], slots: [], lateSeries: [], waiting: [] };
-  return late.series.flatMap(({ base }, index) =>
-    base === undefined
-      ? []
-      : { ...empty, labels: [droppedLabel, base.name], total: numbersOf(base.value), intervalMs: index },
-  );
-}
-
-function restoreBase({ labels: [, name], total, intervalMs: index }: StoredOutput, output: Output | undefined): void {
-  const series = output?.late?.series[index];
-  const value = valueOf(total);
-  if (series !== undefined && name !== undefined && value !== undefined) series.base = { name, value };
-}
-
-function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): Output {
+function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): void {
   const { intervalMs, cutMs, timeMs, countedMs, isStale } = stored;
   const output = tenant.outputOf(metric, labelsFromTexts(stored.labels).map(sharedLabel));
   Object.assign(output, { intervalMs, cutMs, timeMs, countedMs, isStale, total: valueOf(stored.total) });
@@ -186,14 +157,13 @@ function restoreOutput(stored: StoredOutput, metric: Metric, tenant: Tenant): Ou
     };
   });
   metric.bytes += bytesOfContents(output);
-  return output;
 }
 
 function lateGrowthOf({ lateSeries, waiting }: StoredOutput): LateGrowth | undefined {
   if (lateSeries.length + waiting.length === 0) return undefined;
   const late = new LateGrowth();
-  late.series = lateSeries.map(({ total, cutMs, untilMs }) => ({
-    base: undefined,
+  late.series = lateSeries.map(({ base, total, cutMs, untilMs }) => ({
+    base: base === null ? undefined : { name: base.name, value: valueOf(base.value) ?? 0 },
     total: valueOf(total),
     cutMs,
     untilMs,
@@ -202,8 +172,9 @@ function lateGrowthOf({ lateSeries, waiting }: StoredOutput): LateGrowth | undef
   return late;
 }
 
-function storedLateSeries({ total, cutMs, untilMs }: LateSeries): StoredOutput['lateSeries'][number] {
-  return { total: numbersOf(total), cutMs, untilMs };
+function storedLateSeries({ base, total, cutMs, untilMs }: LateSeries): StoredOutput['lateSeries'][number] {
+  const storedBase = base === undefined ? null : { name: base.name, value: numbersOf(base.value) };
+  return { base: storedBase, total: numbersOf(total), cutMs, untilMs };
 }
 
 function storedStretch({ fromMs, toMs, growth, coveredMs }: Stretch): StoredStretch {

@@ -48,15 +48,12 @@ export class Tenant {
   readonly clusters = new Map<string, Cluster>();
   readonly metrics = new Map<string, Metric>();
   readonly types = new KnownTypes();
-  /** Prepares an aggregate that has just been made. */
-  readonly #begin: (output: Output, key: string) => void;
   #ids = new FingerprintMap();
   #placed: Placed[] = [];
   #passed = { versionMs: NaN, sinceMs: 0, ids: new FingerprintMap(), matched: new FingerprintMap() };
 
-  constructor(name: string, begin: (output: Output, key: string) => void) {
+  constructor(name: string) {
     this.name = name;
-    this.#begin = begin;
   }
 
   find(high: number, low: number): Placed | undefined {
@@ -135,10 +132,8 @@ export class Tenant {
   outputOf(metric: Metric, labels: readonly Label[]): Output {
     const key = seriesKey(labels);
     return entryOf(metric.outputs, key, () => {
-      const output = new Output(labels, metric.nextClose);
       metric.bytes += bytesOfEmptyOutput(key);
-      this.#begin(output, key);
-      return output;
+      return new Output(labels, metric.nextClose);
     });
   }
 

@@ -1,7 +1,6 @@
 // The entries of a target's `aggregate`. They say which series may be aggregated.
 import type { Label, Matcher } from '@tandem/prometheus/series';
 import { formatProblem, METRIC_NAME, metricOf, parseSelector } from '@tandem/promql/syntax';
-import type { AggregatePeriod } from '@tandem/records';
 
 export const GAUGE_OPERATORS = ['sum', 'avg', 'min', 'max'] as const;
 export const METRIC_KINDS = ['counter', 'gauge'] as const;
@@ -61,14 +60,9 @@ export function isOfPrometheus(metric: string): boolean {
   return metric === 'up' || metric === 'ALERTS' || metric === 'ALERTS_FOR_STATE' || metric.startsWith('scrape_');
 }
 
-/**
- * Returns a function that gives the first entry whose scope has a series. Invalid selectors match nothing.
- *
- * @param needsName whether a metric is taken only by a selector that names it
- */
+/** Returns a function that gives the first entry whose scope has a series. Invalid selectors match nothing. */
 export function entryFinder<Entry extends AggregateScope>(
   entries: readonly Entry[],
-  needsName: (metric: string) => boolean = isOfPrometheus,
 ): (labels: readonly Label[]) => Entry | undefined {
   const byMetric = new Map<string, { readonly order: number; readonly matchers: readonly Matcher[] }[]>();
   for (const [order, { match }] of entries.entries()) {
@@ -88,7 +82,7 @@ export function entryFinder<Entry extends AggregateScope>(
       )?.order ?? Infinity;
   return (labels) => {
     const metric = valueOf(labels, METRIC_NAME);
-    return entries[Math.min(firstFor(metric, labels), needsName(metric) ? Infinity : firstFor('', labels))];
+    return entries[Math.min(firstFor(metric, labels), isOfPrometheus(metric) ? Infinity : firstFor('', labels))];
   };
 }
 
@@ -102,8 +96,14 @@ export function kindByName(metric: string): MetricKind {
   return /_(?:total|sum|count|bucket)$/u.test(metric) ? 'counter' : 'gauge';
 }
 
+/** The names of the cluster label. */
+export interface ClusterLabels {
+  readonly general: string;
+  readonly ofTenants: readonly { readonly tenant: string; readonly label: string }[];
+}
+
 /** Says why an entry cannot drop its labels, if one of them names clusters. */
-export function clusterProblem({ without }: AggregateScope, clusters: AggregatePeriod['clusters']): string | undefined {
+export function clusterProblem({ without }: AggregateScope, clusters: ClusterLabels): string | undefined {
   const names = [clusters.general, ...clusters.ofTenants.map(({ label }) => label)];
   const name = names.find((label) => without.includes(label));
   return name && `cannot drop ${name}: each cluster is aggregated by itself, so that none waits for another`;

@@ -1,8 +1,5 @@
-import type { AggregatePeriod } from '@tandem/records';
-
-import { kindByName } from '../entries/index.ts';
 import { type Aggregated, asAggregated, cutOf, DATED_AFTER_MS, type Form, isRaw } from './form.ts';
-import { type MetricScope, Version } from './version.ts';
+import type { MetricScope, Version } from './version.ts';
 
 /** A record of `deduped`. Times are Unix ms. */
 export interface Arrival {
@@ -37,10 +34,6 @@ export interface FormHistory {
 export const NOTICE_MS = 15_000;
 /** How long a store returns a series after its last sample. */
 export const LOOKBACK_MS = 300_000;
-/** For so long after rollup has handed a target over, a metric without a form is aggregated as rollup did. */
-const INHERITED_MS = 300_000;
-/** Rollup has not noted scrape intervals. With this one, an aggregate waits as long as it may. */
-const UNKNOWN_SCRAPE_MS = 1000;
 
 /**
  * Says which samples a target gets as aggregates. The answer depends only on a record and on what the log has announced,
@@ -49,7 +42,6 @@ const UNKNOWN_SCRAPE_MS = 1000;
 export class Schedule {
   /** By the key of a scope. */
   readonly forms = new Map<string, FormHistory>();
-  #periods: readonly Version[] = [];
   #versions: readonly Version[] = [];
   /** When the last version applies that may send series raw again, Unix ms. */
   #narrowedMs = 0;
@@ -64,49 +56,19 @@ export class Schedule {
     this.#narrowedMs = versions.findLast((version, at) => !version.widens(versions[at - 1]))?.fromMs ?? 0;
   }
 
-  /** What rollup has aggregated before the first version, oldest first. */
-  get periods(): readonly AggregatePeriod[] {
-    return this.#periods.flatMap(({ period }) => period ?? []);
-  }
-
-  /** The last period, if its aggregates have to go on until the first version applies. */
-  get inherited(): AggregatePeriod | undefined {
-    const last = this.#periods.at(-1)?.period;
-    return last?.isOpen === true && last.entries.length > 0 ? last : undefined;
-  }
-
-  /** The append time up to which metrics may be aggregated without a form of their own. */
-  get inheritedUntilMs(): number {
-    return this.inherited === undefined ? -Infinity : (this.versions[0]?.fromMs ?? Infinity) + INHERITED_MS;
-  }
-
-  setPeriods(periods: readonly AggregatePeriod[]): void {
-    this.#periods = periods.map((period) => new Version(period, period.fromMs, period));
-  }
-
   /**
    * Returns the version of the store's `aggregate` entries that forward uses for a record.
    *
    * @param appendedMs lets the caller ask what forward would use if the log had got the record at that time
    */
   versionOf(arrival: Arrival, appendedMs = arrival.appendedMs): Version | undefined {
-    const { tenant, cluster = '', newestMs } = arrival;
-    const isWithin = ({ period }: Version): boolean =>
-      period !== undefined &&
-      newestMs > (period.starts[`${tenant}\n${cluster}`] ?? period.fromMs) &&
-      (period.isOpen || newestMs <= period.lastMs);
-    const version = lastBefore(this.versions, appendedMs) ?? this.#periods.findLast(isWithin);
-    return version?.covers(tenant) === true ? version : undefined;
+    const version = lastBefore(this.versions, appendedMs);
+    return version?.covers(arrival.tenant) === true ? version : undefined;
   }
 
-  /** Returns how a series is aggregated in a record of a version, or `undefined` if it is sent raw. */
-  formOf(version: Version, { key, name, entryType }: MetricScope, appendedMs: number): Aggregated | undefined {
-    const change = lastBefore(this.forms.get(key)?.changes, appendedMs);
-    if (change !== undefined) return asAggregated(change.form);
-    const period = version.period ?? (appendedMs < this.inheritedUntilMs ? this.inherited : undefined);
-    if (period === undefined) return undefined;
-    const kind = entryType ?? kindByName(name);
-    return { kind, isCertain: false, scrapeMs: UNKNOWN_SCRAPE_MS, intervalMs: period.intervalMs };
+  /** Returns how a metric is aggregated in a record with an append time, or `undefined` if it is sent raw. */
+  formOf({ key }: MetricScope, appendedMs: number): Aggregated | undefined {
+    return asAggregated(lastBefore(this.forms.get(key)?.changes, appendedMs)?.form);
   }
 
   /** Returns from when a metric is raw for lack of memory, if that is the last that was announced of it. */
@@ -141,7 +103,7 @@ export class Schedule {
   markerMsOf(arrival: Arrival, scopeIn: ScopeFinder, timeMs: number): number | undefined {
     const version = this.versionOf(arrival);
     const scope = version && scopeIn(version);
-    const form = version && scope && this.formOf(version, scope, arrival.appendedMs);
+    const form = scope && this.formOf(scope, arrival.appendedMs);
     if (scope === undefined || form === undefined) return undefined;
     const oldestMs = timeMs - LOOKBACK_MS;
     let beganMs = oldestMs;
@@ -162,7 +124,7 @@ export class Schedule {
   #formAt(arrival: Arrival, scopeIn: ScopeFinder, appendedMs: number): Aggregated | undefined {
     const version = this.versionOf(arrival, appendedMs);
     const scope = version && scopeIn(version);
-    return version && scope && this.formOf(version, scope, appendedMs);
+    return scope && this.formOf(scope, appendedMs);
   }
 
   /** Returns from when on a metric may go raw again. Until then, a store would refuse samples older than a marker. */

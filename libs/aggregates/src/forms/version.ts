@@ -1,15 +1,7 @@
 import type { Label } from '@tandem/prometheus/series';
 import { METRIC_NAME } from '@tandem/promql/syntax';
-import type { AggregatePeriod } from '@tandem/records';
 
-import {
-  type AggregateEntry,
-  entryFinder,
-  isOfPrometheus,
-  isQuantile,
-  type MetricKind,
-  valueOf,
-} from '../entries/index.ts';
+import { type AggregateEntry, type ClusterLabels, entryFinder, isQuantile, valueOf } from '../entries/index.ts';
 import { isWidening } from '../entries/widening.ts';
 
 /** A target's settings for aggregates. */
@@ -17,7 +9,7 @@ export interface AggregateSettings {
   readonly entries: readonly AggregateEntry[];
   /** Its `aggregate_interval`, if it has one. */
   readonly intervalMs: number | undefined;
-  readonly clusters: AggregatePeriod['clusters'];
+  readonly clusters: ClusterLabels;
   /** It is set if the target gets only these. */
   readonly tenants?: readonly string[] | undefined;
 }
@@ -29,8 +21,6 @@ export type MetricName = readonly [tenant: string, cluster: string, job: string,
 export interface MetricScope {
   /** A {@link MetricName} as JSON. */
   readonly key: string;
-  readonly name: string;
-  readonly entryType: MetricKind | undefined;
 }
 
 export interface Scope extends MetricScope {
@@ -42,16 +32,13 @@ export class Version {
   readonly settings: AggregateSettings;
   /** Unix ms. */
   readonly fromMs: number;
-  /** It is set if rollup has computed it, as it did up to `7b0213ac`. Such a version goes by the samples' own times. */
-  readonly period: AggregatePeriod | undefined;
   readonly #entryOf: (labels: readonly Label[]) => AggregateEntry | undefined;
   readonly #matchOf: (labels: readonly Label[]) => unknown;
 
-  constructor(settings: AggregateSettings, fromMs: number, period?: AggregatePeriod) {
+  constructor(settings: AggregateSettings, fromMs: number) {
     this.settings = settings;
     this.fromMs = fromMs;
-    this.period = period;
-    this.#entryOf = entryFinder(settings.entries, period === undefined ? isOfPrometheus : () => false);
+    this.#entryOf = entryFinder(settings.entries);
     this.#matchOf = entryFinder(settings.entries.map(({ match }) => ({ match, without: [METRIC_NAME] })));
   }
 
@@ -78,12 +65,7 @@ export class Version {
     const cluster = this.clusterOf(tenant, labels);
     const job = entry.without.includes('job') ? '' : valueOf(labels, 'job');
     const name = valueOf(labels, METRIC_NAME);
-    return {
-      entry,
-      entryType: entry.type,
-      name,
-      key: JSON.stringify([tenant, cluster, job, name] satisfies MetricName),
-    };
+    return { entry, key: JSON.stringify([tenant, cluster, job, name] satisfies MetricName) };
   }
 
   /** Whether a selector matches a series, whichever labels that has to drop. */

@@ -41,7 +41,7 @@ export const AGENT = stored('Agent', '434c3e48dcef42a7', {
 
 /** The versions of a target's entries. It is a record of aggregate-forms (header kind: entries). */
 export interface AggregateEntries extends TypeOf<typeof AGGREGATE_ENTRIES> {}
-export const AGGREGATE_ENTRIES = stored('AggregateEntries', '37297444db025e4a', {
+export const AGGREGATE_ENTRIES = stored('AggregateEntries', 'fdc24be5269fc1fc', {
   /** The last few, oldest first. */
   versions: array(
     record('EntriesVersion', {
@@ -60,8 +60,6 @@ export const AGGREGATE_ENTRIES = stored('AggregateEntries', '37297444db025e4a', 
       clusterLabels: map(string),
     }),
   ),
-  /** What rollup had aggregated before the first version, as in the header aggregated. */
-  periods: string,
 });
 
 /** How a target gets one metric of a job and cluster. It is a record of aggregate-forms (header kind: form). */
@@ -102,7 +100,7 @@ export const AGGREGATOR_SNAPSHOT = stored('AggregatorSnapshot', '7fa223b087074e3
  * after its length.
  */
 export interface AggregatorState extends TypeOf<typeof AGGREGATOR_STATE> {}
-export const AGGREGATOR_STATE = stored('AggregatorState', '8d9750b2e5d1dd3e', {
+export const AGGREGATOR_STATE = stored('AggregatorState', '22c47264d3bd7aec', {
   /** A metric may continue in the next part. */
   metrics: array(
     record('StoredMetric', {
@@ -110,9 +108,9 @@ export const AGGREGATOR_STATE = stored('AggregatorState', '8d9750b2e5d1dd3e', {
       entryType: string,
       versionMs: double,
       newestMs: double,
-      lateMs: double,
-      heardMs: double,
-      pausedMs: double,
+      behindAtMs: double,
+      beganMs: double,
+      completeMs: double,
       resumedMs: double,
       continuedMs: array(double),
       outputs: array(
@@ -126,6 +124,12 @@ export const AGGREGATOR_STATE = stored('AggregatorState', '8d9750b2e5d1dd3e', {
           droppedLabel: string,
           lateSeries: array(
             record('StoredLateSeries', {
+              base: nullable(
+                record('StoredBase', {
+                  name: string,
+                  value: array(double),
+                }),
+              ),
               total: array(double),
               cutMs: double,
               untilMs: double,
@@ -708,7 +712,7 @@ export const LEDGER_ROW = stored('LedgerRow', '0c1109c168f68a6c', {
  * tombstone is written on shutdown.
  */
 export interface Member extends TypeOf<typeof MEMBER> {}
-export const MEMBER = stored('Member', 'a778520824be06ec', {
+export const MEMBER = stored('Member', 'fb4e19a15bc67e7e', {
   /** Instance name, which determines its position among its peers. */
   name: string,
   /** Distinguishes runs of the same instance. */
@@ -719,8 +723,8 @@ export const MEMBER = stored('Member', 'a778520824be06ec', {
   configHash: string,
   /** Version of the program. */
   version: string,
-  /** Start time, Unix ms. */
-  startedAtMs: long,
+  /** Where it serves its API. */
+  apiUrl: nullable(string),
   /** Send time on the instance's clock, Unix ms. Comparing it with the append time gives the clock skew. */
   sentAtMs: long,
 });

@@ -1,6 +1,6 @@
 import { compareText, type Member, MemberTable, ownerOf } from '@tandem/alertmanager';
 import type { LogRecord } from '@tandem/log';
-import { headersOf, memberRecord } from '@tandem/records';
+import { memberRecord } from '@tandem/records';
 import type { Clock } from '@tandem/runtime/time';
 
 import { FollowedTopic, type TopicOptions } from '../log/followed-topic.ts';
@@ -13,7 +13,6 @@ const RETENTION_MS = 24 * 3_600_000;
 interface MembershipOptions extends TopicOptions {
   readonly own: Omit<Member, 'configHash'>;
   readonly apiUrl?: string | undefined;
-  readonly startedAtMs: number;
   /** Time without a heartbeat after which an instance is considered dead. */
   readonly memberTimeoutMs: number;
   readonly localClock: Clock;
@@ -87,11 +86,11 @@ export class Membership {
   async sendHeartbeat(): Promise<void> {
     if (this.#isSending || !this.topic.isOpen) return;
     this.#isSending = true;
-    const { own, startedAtMs, apiUrl, localClock, onError } = this.#options;
-    const heartbeat = { ...own, configHash: this.#configHash, startedAtMs, sentAtMs: localClock.now() };
+    const { own, apiUrl = null, localClock, onError } = this.#options;
+    const heartbeat = { ...own, configHash: this.#configHash, apiUrl, sentAtMs: localClock.now() };
     const { value, headers } = memberRecord.encode(heartbeat);
     const key = this.topic.keys.encode(own.name);
-    await this.topic.append([{ key, value, headers: { ...headers, ...headersOf({ apiUrl }) } }]).catch(onError);
+    await this.topic.append([{ key, value, headers }]).catch(onError);
     this.#isSending = false;
   }
 
@@ -117,7 +116,7 @@ export class Membership {
       hearing.peerLeft(name);
       this.#sawOthersAt(record.timestampMs);
     } else if (decoded.ok) {
-      const { startedAtMs: _startedAtMs, sentAtMs, ...member } = decoded.value;
+      const { apiUrl: _apiUrl, sentAtMs, ...member } = decoded.value;
       this.#table.recordHeartbeat(member, record.timestampMs);
       if (member.life === own.life) {
         clock.observe(sentAtMs, record.timestampMs);

@@ -187,7 +187,6 @@ export function createStores(
       ...on(topics.members),
       own: { name, address, version, life: newId() },
       apiUrl: options.instance.apiUrl,
-      startedAtMs,
       memberTimeoutMs,
       hearing,
       localClock: options.clock,

@@ -13,7 +13,6 @@ import { nextStep, type Step, StepReader } from './steps.ts';
 import type { StoredSchedule } from './stored-schedule.ts';
 
 const STEP_MS = 500;
-const ROLLUP_LOOK_MS = 2000;
 /** The next aggregator reads the log of at most this time again. */
 export const SNAPSHOT_MS = 120_000;
 /** Memory is given back only at a snapshot, so they follow closer while a metric goes raw for lack of it. */
@@ -61,7 +60,8 @@ export class Aggregator {
 
   /** Runs until forwarding stops, or the target has no aggregates any more. Rejects if a read or commit fails. */
   async run(): Promise<void> {
-    if (!(await this.#waitForRollup())) return;
+    await this.#stored.refresh();
+    if (this.#stopping.aborted) return;
     const { budget = new MemoryBudget(), report } = this.#context.memory ?? {};
     const room = new Room(
       this.#stored.schedule,
@@ -94,13 +94,6 @@ export class Aggregator {
     );
   }
 
-  /** Waits while the rollup of an earlier release computes the aggregates. Returns false if forwarding stops first. */
-  async #waitForRollup(): Promise<boolean> {
-    do await this.#stored.refresh();
-    while (this.#stored.isWithRollup && (await sleep(ROLLUP_LOOK_MS, this.#stopping)));
-    return !this.#stopping.aborted;
-  }
-
   async #begin(aggregation: Aggregation, step: Step, loss: string | undefined): Promise<State> {
     const { target, metrics, logger } = this.#context;
     if (loss !== undefined) {
@@ -123,9 +116,7 @@ export class Aggregator {
   #hasEnded({ aggregation, step }: State): boolean {
     const last = this.#stored.schedule.versions.at(-1);
     if (this.#context.target.aggregate !== undefined || !aggregation.isEmpty) return false;
-    return last === undefined
-      ? this.#stored.schedule.periods.length === 0
-      : last.settings.entries.length === 0 && step.timeMs > last.fromMs;
+    return last === undefined || (last.settings.entries.length === 0 && step.timeMs > last.fromMs);
   }
 
   /** Takes one step. Returns whether the next is due at once. */

@@ -22,7 +22,7 @@ export interface AggregatesContext extends AggregationSettings, Omit<Reporting, 
   /** Takes the log's place for joining the group. */
   readonly groups?: Pick<ConsumerGroups, 'join'> | undefined;
   readonly groupPrefix: string;
-  readonly settings: { readonly topics: { readonly rollups?: string | undefined }; readonly maxDecodedBytes: number };
+  readonly settings: { readonly maxDecodedBytes: number };
   /** Without it, they take what memory they need. */
   readonly memory?: { readonly budget: MemoryBudget; readonly report: Pick<OverBudgetReport, 'show'> } | undefined;
   readonly supervisor: Supervisor;

@@ -4,41 +4,19 @@ import type { Claim, OutgoingRecord } from '@tandem/log';
 import { toMessage } from '@tandem/prometheus/histogram';
 import {
   AGGREGATES_KIND,
-  aggregatorSnapshotRecord,
-  type AggregatorState,
   aggregatorStateRecord,
-  aggregatorStepsRecord,
   encodeDedupedHeaders,
   type EncodedRecord,
-  HEADER,
   headersOf,
 } from '@tandem/records';
-import { compress, decompressSnappy, encodeCompressed, type SeriesInput } from '@tandem/remote-write';
+import { compress, encodeCompressed, type SeriesInput } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
 import type { AggregatesContext } from './context.ts';
+import { MAX_VALUE_BYTES, ofTarget, readJournal, snapshotPieces, stepsRecord, type Stored } from './journal-records.ts';
 import type { Step } from './steps.ts';
 
-/** Steps of which only the last has had results. */
-export interface StoredSteps {
-  readonly steps: readonly Step[];
-  readonly checksum: number;
-}
-
-/** Decodes a part of a snapshot, unless it is damaged or has more than so many bytes. */
-type StoredPart = (maxBytes: number) => AggregatorState | undefined;
-
-/** The last whole snapshot, and what has been done since. */
-export interface Stored {
-  readonly start: Step;
-  /** They are decoded one at a time, because all together may not fit into memory. */
-  readonly parts: readonly StoredPart[];
-  readonly since: readonly StoredSteps[];
-}
-
 const SAMPLES_PER_RECORD = 2000;
-/** A record is limited to 1 MiB, including its headers. */
-const MAX_VALUE_BYTES = 900_000;
 const MAX_COMMIT_BYTES = 8 * 1_048_576;
 
 /** If steps that are repeated give another one, the store has other totals than the aggregation. */
@@ -79,26 +57,10 @@ export class Journal {
     return reachedMsOf(this.#progress);
   }
 
-  /** Returns `undefined` if the log has no snapshot, or lacks some of what came after it. @throws {LogError} */
-  async read(): Promise<Stored | undefined> {
-    const { log, id } = this.#context;
+  /** @throws {LogError} */
+  read(): Promise<Stored | undefined> {
     const { topic, partition, position: from, signal } = this.#claim;
-    const { end: until } = await log.bounds(topic, partition);
-    const pieces = new Pieces();
-    let stored: (Stored & { readonly since: StoredSteps[] }) | undefined;
-    for await (const { records, lostFrom } of log.read({ topic, partition, from, until, signal })) {
-      if (lostFrom !== undefined) stored = undefined;
-      for (const record of records.filter(({ headers }) => headers[HEADER.target] === id)) {
-        const whole = aggregatorSnapshotRecord.is(record.headers) ? pieces.add(record) : undefined;
-        if (whole !== undefined) stored = { ...whole, since: [] };
-        if (!aggregatorStepsRecord.is(record.headers)) continue;
-        const steps = aggregatorStepsRecord.decode(record);
-        if (steps.ok) stored?.since.push(steps.value);
-        else stored = undefined;
-      }
-    }
-    signal.throwIfAborted();
-    return stored;
+    return readJournal(this.#context.log, this.#context.id, { topic, partition, from, signal });
   }
 
   /** Commits the results of a step, if it has any. */
@@ -109,31 +71,26 @@ export class Journal {
     for (const [cluster, own] of Map.groupBy(closed, (each) => each.cluster)) {
       for (const series of inRecords(own)) records.push(...(await inTurn(() => this.#bodiesOf(cluster, series))));
     }
-    records.push(this.#own(aggregatorStepsRecord.encode({ steps: this.#steps, checksum: checksumOf(closed) })));
+    records.push(this.#placed(stepsRecord(this.#context.id, { steps: this.#steps, checksum: checksumOf(closed) })));
     this.#progress = progressOf(step);
     await this.commit(records);
     this.#steps = [];
   }
 
-  async writeSnapshot({ timeMs, offsets }: Step, aggregation: Aggregation): Promise<void> {
+  async writeSnapshot(step: Step, aggregation: Aggregation): Promise<void> {
     const { topic, partition } = this.#claim;
     const { end } = await this.#context.log.bounds(topic, partition);
     let waiting: OutgoingRecord[] = [];
-    let piece = 0;
-    const add = (bytes: Uint8Array, endsPart: boolean, isLast: boolean): void => {
-      const value = { timeMs, offsets, piece: piece++, isLast, endsPart, bytes: Buffer.from(bytes) };
-      waiting.push(this.#own(aggregatorSnapshotRecord.encode(value)));
-    };
+    const pieces = snapshotPieces(this.#context.id, step);
     for (const part of snapshotOf(aggregation)) {
       const block = await inTurn(() => compress(aggregatorStateRecord.encode(part).value));
-      for (let from = 0; from < block.length; from += MAX_VALUE_BYTES)
-        add(block.subarray(from, from + MAX_VALUE_BYTES), from + MAX_VALUE_BYTES >= block.length, false);
+      waiting.push(...pieces.of(block).map((piece) => this.#placed(piece)));
       if (waiting.reduce((sum, { value }) => sum + (value?.length ?? 0), 0) < MAX_COMMIT_BYTES) continue;
       await this.commit(waiting);
       waiting = [];
     }
-    add(new Uint8Array(), false, true);
-    this.#progress = progressOf({ timeMs, offsets });
+    waiting.push(this.#placed(pieces.end()));
+    this.#progress = progressOf(step);
     await this.#claim.commit(end, waiting, this.#progress);
     this.#position = end;
     this.#steps = [];
@@ -158,12 +115,12 @@ export class Journal {
       ...headersOf({ kind: AGGREGATES_KIND, ofCluster: cluster.name }),
       ...encodeDedupedHeaders({ tenant: cluster.tenant, protocol: '1.0', samples: series.length, span, ...source }),
     };
-    return [this.#own({ value, headers })];
+    return [this.#placed(ofTarget(this.#context.id, { value, headers }))];
   }
 
-  #own({ value, headers }: EncodedRecord): OutgoingRecord {
+  #placed({ value, headers }: EncodedRecord): OutgoingRecord {
     const { topic, partition } = this.#claim;
-    return { topic, partition, key: null, value, headers: { ...headers, [HEADER.target]: this.#context.id } };
+    return { topic, partition, key: null, value, headers };
   }
 }
 
@@ -182,33 +139,4 @@ function seriesOf({ labels, points }: Closed): SeriesInput[] {
       ? { labels, samples: [], histograms: [{ message: toMessage(value), timestampMs }] }
       : { labels, samples: [{ value: value ?? 0, timestampMs, stale: value === undefined }] },
   );
-}
-
-/** Joins the pieces of snapshots. One that lacks a piece is passed over. */
-class Pieces {
-  #next = 0;
-  #bytes: Uint8Array[] = [];
-  #parts: StoredPart[] = [];
-
-  /** Returns the snapshot that a record completes. */
-  add(record: Parameters<typeof aggregatorSnapshotRecord.decode>[0]): Omit<Stored, 'since'> | undefined {
-    const read = aggregatorSnapshotRecord.decode(record);
-    if (read.ok && read.value.piece === 0) [this.#next, this.#bytes, this.#parts] = [0, [], []];
-    if (!read.ok || read.value.piece !== this.#next++) {
-      this.#next = NaN;
-      return undefined;
-    }
-    const { timeMs, offsets, isLast, endsPart, bytes } = read.value;
-    this.#bytes.push(bytes);
-    if (endsPart) this.#parts.push(partOf(Buffer.concat(this.#bytes.splice(0)), record.headers));
-    return isLast ? { start: { timeMs, offsets }, parts: this.#parts } : undefined;
-  }
-}
-
-function partOf(compressed: Uint8Array, headers: EncodedRecord['headers']): StoredPart {
-  return (maxBytes) => {
-    const block = decompressSnappy(compressed, maxBytes);
-    const part = block.ok ? aggregatorStateRecord.decode({ value: block.data, headers }) : block;
-    return part.ok ? part.value : undefined;
-  };
 }

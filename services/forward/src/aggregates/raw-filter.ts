@@ -41,7 +41,7 @@ class Scopes {
 
   #idOf(scope: MetricScope | undefined): number {
     if (scope === undefined) return NONE;
-    return entryOf(this.#idsByKey, scope.key + (scope.entryType ?? ''), () => this.#scopes.push(scope) - 1);
+    return entryOf(this.#idsByKey, scope.key, () => this.#scopes.push(scope) - 1);
   }
 }
 
@@ -90,9 +90,9 @@ class AggregatedSeries implements Withdrawal {
   }
 
   #turnTo(scope: MetricScope): void {
-    const { schedule, version, arrival, oldestMs } = this.#record;
+    const { schedule, arrival, oldestMs } = this.#record;
     this.#scope = scope;
-    if (schedule.formOf(version, scope, arrival.appendedMs) === undefined) this.#treatment = 'raw';
+    if (schedule.formOf(scope, arrival.appendedMs) === undefined) this.#treatment = 'raw';
     else
       this.#treatment = schedule.lastChangeMs(scope.key) > oldestMs - LOOKBACK_MS ? 'newly-aggregated' : 'aggregated';
   }

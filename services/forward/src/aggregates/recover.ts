@@ -2,12 +2,14 @@
 import { targetGroup } from '@tandem/admin/log/target-registry';
 import { Aggregation, type AggregationOptions, restoreInto } from '@tandem/aggregates/aggregation';
 import { readLastRestore } from '@tandem/log';
+import { type AggregatorState, aggregatorStateRecord } from '@tandem/records';
+import { decompressSnappy } from '@tandem/remote-write';
 import { inTurn } from '@tandem/runtime/time';
 
 import type { AggregatesContext } from './context.ts';
 import { feed } from './feed.ts';
-import { checksumOf, type Journal, type Stored } from './journal.ts';
-import { INHERITED_REACH_MS, readInherited } from './rollup-periods.ts';
+import type { Stored } from './journal-records.ts';
+import { checksumOf, type Journal } from './journal.ts';
 import { eachPartition, offsetIn, type Step, StepReader } from './steps.ts';
 
 export interface Recovered {
@@ -30,18 +32,13 @@ export async function recover(
 ): Promise<Recovered> {
   const { log, topics, now } = context;
   const stored = await journal.read();
-  const { inherited: period } = schedule;
-  const isInheriting = period !== undefined && (stored?.start.timeMs ?? now()) < schedule.inheritedUntilMs;
   const options: AggregationOptions = {
     schedule,
     room,
     restoredMs: await readLastRestore(log, topics.layout, signal),
-    inherited: isInheriting ? await readInherited(context, period, signal) : [],
   };
   if (stored !== undefined && stored.start.offsets.length > 0) return repeat(context, stored, options, signal);
   const aggregation = new Aggregation(options);
-  if (stored === undefined && isInheriting)
-    return { aggregation, step: await stepAt(context, period.lastMs - INHERITED_REACH_MS) };
   const hasEntries = (schedule.versions.at(-1)?.settings.entries.length ?? 0) > 0;
   const isLost = stored === undefined && hasEntries && schedule.forms.size > 0;
   if (!isLost) return { aggregation, step: { offsets: await endsOf(context), timeMs: now() } };
@@ -79,7 +76,7 @@ async function repeat(
   signal: AbortSignal,
 ): Promise<Recovered> {
   const anew = (step: Step, loss: string): Recovered => ({
-    aggregation: new Aggregation({ ...options, inherited: [] }),
+    aggregation: new Aggregation(options),
     step,
     loss,
   });
@@ -90,8 +87,8 @@ async function repeat(
   const aggregation = new Aggregation(options);
   const step = { timeMs: last.timeMs, offsets: ends.map((_, partition) => offsetIn(last, partition)) };
   const maxPartBytes = (context.memory?.budget.limitBytes ?? Infinity) / RESTORED_GROWTH;
-  for (const decode of parts) {
-    const part = await inTurn(() => decode(maxPartBytes));
+  for (const block of parts) {
+    const part = await inTurn(() => decodePart(block, maxPartBytes));
     if (part === undefined) return anew(step, 'their state is damaged, or too large to read');
     restoreInto(aggregation, part);
     if (options.room.isFarOver()) return anew(step, TOO_LARGE);
@@ -115,4 +112,11 @@ async function repeat(
     await reader.close();
   }
   return { aggregation, step };
+}
+
+/** Returns `undefined` for a part of a snapshot that is damaged or has more than so many bytes. */
+function decodePart(block: Uint8Array, maxBytes: number): AggregatorState | undefined {
+  const inflated = decompressSnappy(block, maxBytes);
+  const part = inflated.ok ? aggregatorStateRecord.decode({ value: inflated.data, headers: {} }) : inflated;
+  return part.ok ? part.value : undefined;
 }

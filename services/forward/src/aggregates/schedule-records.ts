@@ -4,6 +4,7 @@ import { GAUGE_OPERATORS, METRIC_KINDS } from '@tandem/aggregates/entries';
 import {
   type AggregateSettings,
   type Form,
+  type FormChange,
   isRaw,
   type Misfit,
   NOTICE_MS,
@@ -12,7 +13,6 @@ import {
 } from '@tandem/aggregates/forms';
 import type { LogRecord, OutgoingRecord } from '@tandem/log';
 import {
-  AGGREGATE_PERIODS,
   type AggregateEntries,
   aggregateEntriesRecord,
   type AggregateForm,
@@ -33,40 +33,67 @@ export function applyRecord(schedule: Schedule, target: string, record: LogRecor
   const whole = Buffer.from(record.key ?? []).toString();
   if (!whole.startsWith(`${target}/`)) return undefined;
   const key = whole.slice(target.length + 1);
-  const startOf = ({ fromMs }: StoredVersion | StoredChange): number => fromMs ?? record.timestampMs + NOTICE_MS;
   if (record.value === null) {
     if (key === '') schedule.versions = [];
     else schedule.forms.delete(key);
   } else if (aggregateEntriesRecord.is(record.headers)) {
     const read = aggregateEntriesRecord.decode(record);
     if (!read.ok) return read.problem;
-    schedule.versions = read.value.versions.map((version) => new Version(settingsOf(version), startOf(version)));
-    schedule.setPeriods(AGGREGATE_PERIODS.parse(read.value.periods) ?? []);
+    schedule.versions = read.value.versions.map((version) => versionOf(version, record));
   } else if (aggregateFormRecord.is(record.headers)) {
-    const read = aggregateFormRecord.decode(record);
-    if (!read.ok) return read.problem;
-    const changes = read.value.changes.map((change) => ({ fromMs: startOf(change), form: formOf(change) }));
+    const changes = readFormChanges(record);
+    if (typeof changes === 'string') return changes;
     schedule.forms.set(key, { changes, writtenMs: record.timestampMs });
   }
   return undefined;
 }
 
+/** Returns a version as it is stored in a record. */
+export function versionOf(version: StoredVersion, record: LogRecord): Version {
+  return new Version(settingsOf(version), startOf(version, record));
+}
+
+/** Returns the changes in a metric's record, or the problem if it cannot be read. */
+export function readFormChanges(record: LogRecord): readonly FormChange[] | string {
+  const read = aggregateFormRecord.decode(record);
+  if (!read.ok) return read.problem;
+  return read.value.changes.map((change) => ({ fromMs: startOf(change, record), form: formOf(change) }));
+}
+
+function startOf({ fromMs }: StoredVersion | StoredChange, record: LogRecord): number {
+  return fromMs ?? record.timestampMs + NOTICE_MS;
+}
+
 /** Announces a version. The first one of all needs no notice, because no metric has a form yet. */
 export function versionRecord(schedule: Schedule, target: string, settings: AggregateSettings): Content {
-  const isFirst = schedule.versions.length + schedule.periods.length + schedule.forms.size === 0;
-  const all = schedule.versions.map((version) => storedVersion(version.settings, version.fromMs));
-  all.push(storedVersion(settings, isFirst ? 0 : null));
-  const versions = all.slice(-MAX_CHANGES);
-  while (versions.length > 2 && JSON.stringify(versions).length > MAX_VERSIONS_LENGTH) versions.shift();
-  const periods = AGGREGATE_PERIODS.format(versions.length === all.length ? schedule.periods : []);
-  return { key: keyOf(target, ''), ...aggregateEntriesRecord.encode({ versions, periods }) };
+  const isFirst = schedule.versions.length + schedule.forms.size === 0;
+  return entriesRecord(target, [...schedule.versions, { settings, fromMs: isFirst ? 0 : null }]);
 }
 
 /** Announces a metric's next form. Without one, it only renews the record. */
 export function formRecord(schedule: Schedule, target: string, key: string, form?: Form): Content {
-  const changes = (schedule.forms.get(key)?.changes ?? []).map((change) => storedChange(change.form, change.fromMs));
-  if (form !== undefined) changes.push(storedChange(form, null));
-  return { key: keyOf(target, key), ...aggregateFormRecord.encode({ changes: changes.slice(-MAX_CHANGES) }) };
+  const changes = schedule.forms.get(key)?.changes ?? [];
+  return formChangesRecord(target, key, form === undefined ? changes : [...changes, { form, fromMs: null }]);
+}
+
+/** Encodes the last versions that fit. One without a start applies after the notice. */
+export function entriesRecord(
+  target: string,
+  all: readonly { readonly settings: AggregateSettings; readonly fromMs: number | null }[],
+): Content {
+  const versions = all.slice(-MAX_CHANGES).map(({ settings, fromMs }) => storedVersion(settings, fromMs));
+  while (versions.length > 2 && JSON.stringify(versions).length > MAX_VERSIONS_LENGTH) versions.shift();
+  return { key: keyOf(target, ''), ...aggregateEntriesRecord.encode({ versions }) };
+}
+
+/** Does the same for the forms of a metric. */
+export function formChangesRecord(
+  target: string,
+  key: string,
+  all: readonly { readonly form: Form; readonly fromMs: number | null }[],
+): Content {
+  const changes = all.slice(-MAX_CHANGES).map(({ form, fromMs }) => storedChange(form, fromMs));
+  return { key: keyOf(target, key), ...aggregateFormRecord.encode({ changes }) };
 }
 
 /** @param key that of a metric, or empty for the entries */

@@ -3,7 +3,6 @@ import { LogError, type LogRecord } from '@tandem/log';
 import { PartitionCursor } from '@tandem/log/follow';
 
 import type { AggregatesContext } from './context.ts';
-import { NO_PERIODS, readPeriods } from './rollup-periods.ts';
 import { applyRecord } from './schedule-records.ts';
 
 /** It is well within the notice of a change, so a record is never judged without a change that applies to it. */
@@ -12,13 +11,10 @@ const FRESH_MS = 5000;
 /** A copy of what `aggregate-forms` says about one target. */
 export class StoredSchedule {
   readonly schedule = new Schedule();
-  /** Whether the topic exists. A log on Kafka that an earlier release has made lacks it. */
+  /** Whether the topic exists. Kafka may lack it, or deny access to it. */
   exists = false;
-  /** Whether the rollup of an earlier release still computes the target's aggregates. */
-  isWithRollup = false;
   readonly #context: AggregatesContext;
   readonly #cursor: PartitionCursor;
-  #mayHavePeriods = true;
   /** The last reading. The next one begins when it is over. */
   #reading: { readonly askedAtMs: number; readonly done: Promise<void> } | undefined;
 
@@ -52,23 +48,14 @@ export class StoredSchedule {
   }
 
   async #read(): Promise<void> {
-    const { stopping } = this.#context;
     try {
-      await this.#cursor.catchUp(stopping);
+      await this.#cursor.catchUp(this.#context.stopping);
       this.exists = true;
     } catch (error) {
       if (!this.#canDoWithout(error)) throw error;
       this.exists = false;
       this.#clear();
     }
-    // The first version brings its own copy of the periods.
-    const needsPeriods = this.schedule.versions.length === 0 && this.#mayHavePeriods && !stopping.aborted;
-    const { periods, isRunning } = needsPeriods ? await readPeriods(this.#context) : NO_PERIODS;
-    const last = periods.at(-1);
-    this.#mayHavePeriods = last !== undefined;
-    this.isWithRollup = isRunning;
-    // The aggregator goes on with the last period, if it can run.
-    if (last !== undefined) this.schedule.setPeriods(periods.with(-1, { ...last, isOpen: this.exists || isRunning }));
   }
 
   /** A target that has no aggregates needs no rights on the topic. */

@@ -39,7 +39,7 @@ export class TargetAggregates {
   get sources(): readonly string[] {
     const { target, topics } = this.#context;
     const { exists, schedule } = this.#stored;
-    const isWanted = target.aggregate !== undefined || schedule.versions.length + schedule.periods.length > 0;
+    const isWanted = target.aggregate !== undefined || schedule.versions.length > 0;
     return exists && isWanted ? [topics.aggregates] : [];
   }
 

@@ -1,10 +1,8 @@
 import type { KnownTarget, TargetRegistry } from '@tandem/admin/log/target-registry';
 
 /** A configured target, with what the registry would say of it if it were new. */
-export interface Candidate extends Omit<KnownTarget, 'id' | 'isRemoved'> {
-  readonly place: string;
-  readonly address: string;
-  /** Whether the group of its name has a position, as a version without the registry leaves one. */
+export interface Candidate extends Omit<KnownTarget, 'id' | 'isRemoved' | 'backlog'> {
+  /** Whether the group of its name has a position, which it keeps even if the registry has lost the target. */
   readonly hasPosition: boolean;
 }
 
@@ -14,7 +12,7 @@ type Rule = (known: KnownTarget, target: Candidate) => boolean;
 const keepsStart: Rule = (known, { startFrom }) => startFrom === '' || startFrom === known.startFrom;
 /** The name of a removed target may have been given to another store, which must not get what that target has missed. */
 const isBack: Rule = (known, target) =>
-  keepsStart(known, target) && (known.address ?? target.address) === target.address;
+  keepsStart(known, target) && (known.address === '' || known.address === target.address);
 const hasName: Rule = (known, target) => known.name === target.name && (!known.isRemoved || isBack(known, target));
 const hasPlace: Rule = (known, target) =>
   known.place === target.place && known.host === target.host && keepsStart(known, target);

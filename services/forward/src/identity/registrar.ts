@@ -1,4 +1,5 @@
 import {
+  type Backlog,
   decodeRegistry,
   encodeRegistry,
   type KnownTarget,
@@ -7,13 +8,14 @@ import {
   targetGroup,
   type TargetRegistry,
 } from '@tandem/admin/log/target-registry';
-import { type Claim, type ConsumerGroups, firstRecordFrom, LogError, type RecordReader, topicName } from '@tandem/log';
+import { type Claim, type ConsumerGroups, LogError, type RecordReader } from '@tandem/log';
 import type { Logger } from '@tandem/runtime/telemetry';
 import { sleep, whenAborted } from '@tandem/runtime/time';
 
 import type { Target } from '../config/target.ts';
 import { candidatesOf, configuredIn, type IdentityLog } from './identify.ts';
 import { matchTargets } from './match-targets.ts';
+import { backlogOf } from './undelivered.ts';
 
 export interface RegistrarOptions {
   readonly log: IdentityLog & ConsumerGroups & Pick<RecordReader, 'read' | 'bounds' | 'partitions'>;
@@ -53,18 +55,24 @@ export class Registrar {
     const candidates = await candidatesOf(log, groupPrefix, targets, nowMs);
     let before: TargetRegistry = [];
     let after: TargetRegistry = [];
+    let backlogs: ReadonlyMap<string, Backlog | undefined> = new Map();
     const change = (latest = this.#known): string => {
       before = decodeRegistry(latest);
-      after = matchTargets(before, candidates, latest === undefined ? 0 : nowMs);
+      after = matchTargets(before, candidates, latest === undefined ? 0 : nowMs).map((target) =>
+        target.isRemoved ? { ...target, backlog: target.backlog ?? backlogs.get(target.id) } : target,
+      );
       return encodeRegistry(after);
     };
     const stored = await readRegistryText(log, groupPrefix);
-    if (change(stored) !== stored) await this.#write(change);
+    if (change(stored) !== stored) {
+      backlogs = await this.#backlogsOfRemoved(before, after, nowMs);
+      await this.#write(change);
+    }
     this.#known = encodeRegistry(after);
     const hadPosition = new Set(candidates.filter(({ hasPosition }) => hasPosition).map(({ name }) => name));
     for (const target of after) {
       const former = before.find(({ id }) => id === target.id);
-      if (former !== undefined) await this.#reportChange(former, target);
+      if (former !== undefined) this.#reportChange(former, target);
       else if (target.id !== target.name || !hadPosition.has(target.name)) this.#reportNew(target);
     }
     return configuredIn(after);
@@ -123,16 +131,15 @@ export class Registrar {
     else logger.info({ target }, 'new store begins at the oldest record of the log');
   }
 
-  async #reportChange(former: KnownTarget, { id, name: target, isRemoved, startFrom }: KnownTarget): Promise<void> {
+  #reportChange(former: KnownTarget, { id, name: target, isRemoved, startFrom, backlog }: KnownTarget): void {
     const { logger, groupPrefix } = this.#options;
     const group = targetGroup(groupPrefix, id);
     if (isRemoved) {
       if (former.isRemoved) return;
-      const unsentFrom = await this.#firstUnsent(group).catch(() => undefined);
       const message = 'store is no longer configured, and the log keeps no samples for it';
       const remedy = 'if another entry took its place, send that what is missing with "tandem replay"';
-      if (unsentFrom === undefined) logger.info({ target, group }, message);
-      else logger.warn({ target, group, unsentFrom, remedy }, message);
+      if (backlog === undefined) logger.info({ target, group }, message);
+      else logger.warn({ target, group, unsentFrom: new Date(backlog.fromMs).toISOString(), remedy }, message);
     } else if (former.name !== target)
       logger.info({ target, was: former.name, group }, 'store renamed; it continues where it was');
     else if (former.isRemoved && startFrom !== '')
@@ -145,18 +152,20 @@ export class Registrar {
       logger.warn({ target }, 'start_from does not move a store that has begun; change its name too to begin anew');
   }
 
-  /** Returns the append time of the oldest record that a group has not passed. */
-  async #firstUnsent(group: string): Promise<string | undefined> {
+  /** Returns what the targets lack that a change removes, by their IDs. Never rejects. */
+  async #backlogsOfRemoved(
+    before: TargetRegistry,
+    after: TargetRegistry,
+    nowMs: number,
+  ): Promise<ReadonlyMap<string, Backlog | undefined>> {
     const { log, groupPrefix, signal } = this.#options;
-    const topic = topicName(groupPrefix, 'deduped');
-    const times = Array.from({ length: await log.partitions(topic) }, async (_, partition) => {
-      const from = (await log.committed(group, topic, partition)) ?? 0;
-      const { end: until } = await log.bounds(topic, partition);
-      const first =
-        from < until ? await firstRecordFrom(log, { topic, partition, signal }, { from, until }) : undefined;
-      return first?.timestampMs ?? Infinity;
-    });
-    const oldestMs = Math.min(...(await Promise.all(times)));
-    return oldestMs === Infinity ? undefined : new Date(oldestMs).toISOString();
+    const added = after.filter(({ id }) => before.every((known) => known.id !== id));
+    const kept = new Set(configuredIn(after).map(({ id }) => id));
+    const backlogs = new Map<string, Backlog | undefined>();
+    for (const { id } of configuredIn(before).filter((target) => !kept.has(target.id))) {
+      // The ACL of a removed target's group may be gone, which must not keep the others from starting.
+      backlogs.set(id, await backlogOf(id, { log, groupPrefix, added, nowMs, signal }).catch(() => undefined));
+    }
+    return backlogs;
   }
 }

@@ -25,22 +25,18 @@ export interface LaneNote {
   readonly isOutdated?: true;
 }
 
-/** Version 1 is the progress of a single lane. Readers take a version that they do not know for no progress. */
-const NAMED = 2;
-const WITH_UNNAMED = 3;
-const WITH_ROUTING = 4;
 /** Each unnamed tenant sets one bit of this many bytes. */
 const FILTER_BYTES = 1500;
 const natural = z.int().min(0);
 const progressOrNull = z.string().nullable();
-/** Offsets are relative to the committed position. A tenant that is ahead by 0 is paced, which older readers ignore. */
+/** It has `main`, `parked`, `ahead`, `paced`, the filter of unnamed tenants and `routing`. Offsets are relative. */
 const stored = z.tuple([
-  z.literal([NAMED, WITH_UNNAMED, WITH_ROUTING]),
   z.tuple([natural, progressOrNull]),
   z.array(z.tuple([z.string(), natural, progressOrNull])),
   z.array(z.tuple([z.string(), natural])),
-  z.string().optional(),
-  z.string().optional(),
+  z.array(z.string()),
+  z.string(),
+  z.string(),
 ]);
 
 /** Any other progress is that of the main lane. */
@@ -48,9 +44,9 @@ export function decodeLanes({ position, progress }: Place, routing?: string): La
   const parsed = progress === undefined ? undefined : stored.safeParse(parseJson(progress)).data;
   const oneLane = { parked: new Map<string, Place>(), ahead: new Map<string, number>(), routing };
   if (parsed === undefined) return { main: { position, progress }, ...oneLane };
-  const [, main, parked, ahead, unnamed = '', storedRouting] = parsed;
+  const [main, parked, ahead, paced, unnamed, storedRouting] = parsed;
   // A series that waited with a parked tenant may now belong to one whose lane has passed it.
-  if (storedRouting !== routing) return { main: { position }, isOutdated: true, ...oneLane };
+  if (storedRouting !== (routing ?? '')) return { main: { position }, isOutdated: true, ...oneLane };
   const placeOf = (offset: number, text: string | null): Place => ({
     position: position + offset,
     progress: text ?? undefined,
@@ -60,12 +56,11 @@ export function decodeLanes({ position, progress }: Place, routing?: string): La
     const { byte, mask } = bitOf(tenant);
     return ((filter[byte] ?? 0) & mask) !== 0;
   };
-  const paced = new Set(ahead.flatMap(([tenant, offset]) => (offset === 0 ? tenant : [])));
   return {
     main: placeOf(...main),
     parked: new Map(parked.map(([tenant, ...place]) => [tenant, placeOf(...place)])),
-    ahead: new Map(ahead.flatMap(([tenant, offset]) => (offset === 0 ? [] : [[tenant, position + offset]]))),
-    ...(paced.size > 0 && { paced }),
+    ahead: new Map(ahead.map(([tenant, offset]) => [tenant, position + offset])),
+    ...(paced.length > 0 && { paced: new Set(paced) }),
     routing,
     ...(unnamed === '' ? {} : { isUnnamed }),
   };
@@ -81,7 +76,7 @@ export function encodeLanes({ main, parked, ahead, paced, routing }: LaneNote): 
   const lanes = [...parked].sort(([, a], [, b]) => b.position - a.position);
   const position = Math.min(main.position, lanes.at(-1)?.[1].position ?? Infinity);
   const rowOf = ([tenant, place]: readonly [string, Place]): unknown[] => [tenant, place.position - position, null];
-  // This leaves room for the version, the main lane's offset and the brackets.
+  // This leaves room for the main lane's offset and the brackets.
   let room = MAX_PROGRESS_LENGTH - 64 - (routing?.length ?? 0);
   const fits = (value: unknown): boolean => {
     const length = JSON.stringify(value).length + 1;
@@ -94,19 +89,19 @@ export function encodeLanes({ main, parked, ahead, paced, routing }: LaneNote): 
   const named = new Map(lanes.filter((lane) => fits(rowOf(lane))));
   for (const { byte, mask } of lanes.flatMap(([tenant]) => (named.has(tenant) ? [] : bitOf(tenant))))
     filter[byte] = (filter[byte] ?? 0) | mask;
-  const pacedRows = Array.from(paced ?? [], (tenant) => [tenant, 0]);
-  const markRows = [...pacedRows, ...marks.map(([tenant, offset]) => [tenant, offset - position])].filter(fits);
+  const pacedNames = [...(paced ?? [])].filter(fits);
+  const markRows = marks.map(([tenant, offset]) => [tenant, offset - position]).filter(fits);
   const progressOf = ({ progress }: Place): string | null =>
     progress !== undefined && fits(progress) ? progress : null;
   const note = [
     [main.position - position, progressOf(main)],
     [...named].map(([tenant, place]) => [tenant, place.position - position, progressOf(place)]),
     markRows,
+    pacedNames,
+    filter.toString('base64'),
+    routing ?? '',
   ];
-  const unnamed = filter.toString('base64');
-  const plain = unnamed === '' ? [NAMED, ...note] : [WITH_UNNAMED, ...note, unnamed];
-  const whole = routing === undefined ? plain : [WITH_ROUTING, ...note, unnamed, routing];
-  return { position, progress: JSON.stringify(whole) };
+  return { position, progress: JSON.stringify(note) };
 }
 
 function bitOf(tenant: string): { readonly byte: number; readonly mask: number } {

@@ -33,17 +33,12 @@ export interface SeriesOrder {
   readonly rankByHash: ReadonlyMap<number, number>;
 }
 
-/** The histograms that requests lack. A stored level of 1 stands for those with custom buckets. */
-export const LEFT_OUT = { none: 0, all: 2 } as const;
-
-const VERSION = 1;
 const natural = z.int().min(0);
 const hashBits = natural.max(HASH_BITS);
-/** Offsets are relative to the committed position. */
+/** It has the digest of the relabeling, whether histograms were left out, the end and the gaps. Offsets are relative. */
 const stored = z.tuple([
-  z.literal(VERSION),
   z.string(),
-  natural,
+  z.literal([0, 1]),
   natural,
   z.array(
     z.union([
@@ -58,33 +53,34 @@ const stored = z.tuple([
 
 /** Says that a target has accepted all samples in the records before `end`, except for the gaps. */
 export class Progress {
-  static readonly NONE = new Progress(0, [], LEFT_OUT.none);
+  static readonly NONE = new Progress(0, [], false);
   readonly #end: number;
   readonly #gaps: readonly Gap[];
-  readonly #leftOut: number;
+  /** Whether native histograms were left out of the requests. */
+  readonly #lacksHistograms: boolean;
 
-  constructor(end: number, gaps: readonly Gap[], leftOut: number) {
+  constructor(end: number, gaps: readonly Gap[], lacksHistograms: boolean) {
     this.#end = end;
     this.#gaps = gaps;
-    this.#leftOut = leftOut;
+    this.#lacksHistograms = lacksHistograms;
   }
 
   /**
    * Returns no progress if the text is unreadable, if other relabeling rules gave its series other hashes, or if its
    * requests lacked histograms that would now be sent.
    */
-  static decode(text: string | undefined, position: number, rulesDigest: string, leftOutNow: number): Progress {
+  static decode(text: string | undefined, position: number, rulesDigest: string, sendsHistograms: boolean): Progress {
     const parsed = text === undefined ? undefined : stored.safeParse(parseJson(text)).data;
     if (parsed === undefined) return Progress.NONE;
-    const [, rules, leftOut, end, rows] = parsed;
-    if (rules !== rulesDigest || leftOut > leftOutNow) return Progress.NONE;
+    const [rules, lacksHistograms, end, rows] = parsed;
+    if (rules !== rulesDigest || (lacksHistograms === 1 && sendsHistograms)) return Progress.NONE;
     const gaps = rows.map((row): Gap => {
       const [from, until, bits, index] = row;
       const ranks = row.length === 4 || row.length === 5 ? undefined : { order: row[4], first: row[5], last: row[6] };
       const part = row.length === 5 || row.length === 8 ? row.at(-1) : undefined;
       return { from: position + from, until: position + until, bits, index, ranks, part };
     });
-    return new Progress(position + end, gaps, leftOut);
+    return new Progress(position + end, gaps, lacksHistograms === 1);
   }
 
   /** Returns `undefined` if it says nothing about the records from `position` on, or is too long for the log. */
@@ -100,7 +96,7 @@ export class Progress {
         ...(ranks === undefined ? [] : [ranks.order, ranks.first, ranks.last]),
         ...(part === undefined ? [] : [part]),
       ]);
-    const text = JSON.stringify([VERSION, rulesDigest, this.#leftOut, this.#end - position, rows]);
+    const text = JSON.stringify([rulesDigest, Number(this.#lacksHistograms), this.#end - position, rows]);
     return text.length <= MAX_PROGRESS_LENGTH ? text : undefined;
   }
 
@@ -111,7 +107,7 @@ export class Progress {
     return new Progress(
       Math.max(this.#end, other.#end),
       gaps.filter(({ until }) => until < Infinity),
-      Math.max(this.#leftOut, other.#leftOut),
+      this.#lacksHistograms || other.#lacksHistograms,
     );
   }
 
@@ -135,7 +131,7 @@ export class Progress {
 
 /** Returns the offset from which on a progress that was committed at `position` says nothing. */
 export function reachOf(text: string | undefined, position: number): number {
-  return position + (text === undefined ? 0 : (stored.safeParse(parseJson(text)).data?.[3] ?? 0));
+  return position + (text === undefined ? 0 : (stored.safeParse(parseJson(text)).data?.[2] ?? 0));
 }
 
 /**

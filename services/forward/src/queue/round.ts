@@ -6,7 +6,7 @@ import { IS_TAKEN } from '../stores/repeats.ts';
 import type { Rejected, Shortfall } from '../verdict.ts';
 import { groupsOf, hashesOf } from './divide.ts';
 import { asRecord, join, type Piece, sizeOf } from './piece.ts';
-import { LEFT_OUT, orderOf, partKeyOf, Progress, type SeriesOrder } from './progress.ts';
+import { orderOf, partKeyOf, Progress, type SeriesOrder } from './progress.ts';
 import { gapsOf, NO_SERIES, Share, type SharedRecord, WHOLE_RECORD } from './share.ts';
 
 interface Refused extends Piece, Omit<Shortfall, 'stored'> {
@@ -113,8 +113,8 @@ export class Round {
   progress(): Progress | undefined {
     if (this.#isReshaped) return undefined;
     const gaps = gapsOf(this.#records);
-    const leftOut = this.dropped.reduce((most, counts) => Math.max(most, leftOutBy(counts)), 0);
-    return gaps && new Progress(this.#end, gaps, leftOut).union(this.#inherited);
+    const lacksHistograms = this.dropped.some((counts) => (counts['native-histograms-disabled'] ?? 0) > 0);
+    return gaps && new Progress(this.#end, gaps, lacksHistograms).union(this.#inherited);
   }
 
   /** Returns what goes to `rejects`, in log order. A record of which nothing was accepted is kept as it was. */
@@ -149,10 +149,6 @@ export class Round {
     this.#partlyAccepted.add(whole.source);
     return parts.find(({ index }) => index === 0);
   }
-}
-
-function leftOutBy(counts: Prepared['dropped']): number {
-  return (counts['native-histograms-disabled'] ?? 0) > 0 ? LEFT_OUT.all : LEFT_OUT.none;
 }
 
 /** A label with ever new values would otherwise cost a reject for each series. */

@@ -40,7 +40,7 @@ export function asDeduped(
   return { ...record, value: body.value, headers: encodeDedupedHeaders({ ...own, ...source, outOfOrder: true }) };
 }
 
-/** The rejects of released builds do not name the label, but they have its value. */
+/** The header that names the label is optional. Without it, the label is the one that has the replica's name. */
 function replicaLabelIn(
   protocol: Protocol,
   data: Uint8Array,

@@ -5,6 +5,7 @@ import { hasRecords, firstRecordFrom, type LogRecord } from '@tandem/log';
 import { HEADER, readHeader, type Replay } from '@tandem/records';
 
 import type { Target } from '../config/target.ts';
+import { commandOf } from '../replay-records.ts';
 import { oldSamplesWarning } from './old-samples.ts';
 import { findUnfinished } from './replay-state.ts';
 import type { ResendContext } from './resender.ts';
@@ -51,7 +52,7 @@ export interface ReplayPlan {
 export async function planReplay(context: ResendContext, request: ReplayRequest): Promise<ReplayPlan> {
   const { log, groupPrefix } = context;
   const { target, fromMs, toMs } = request;
-  const command = JSON.stringify([target.name, request.rangeText, request.tenant, request.cluster]);
+  const command = commandOf(target.name, request.rangeText, request.tenant, request.cluster);
   const unfinished = request.restart === true ? undefined : await findUnfinished(context, command);
   const id = randomBytes(6).toString('hex');
   const state = unfinished ?? { command, id, fromMs, toMs, positions: {}, finished: false };

@@ -2,9 +2,9 @@ import { expect, it } from '@jest/globals';
 import { MAX_PROGRESS_LENGTH } from '@tandem/log';
 
 import { decodeLanes, encodeLanes, type LaneNote } from '../../src/queue/lane-note.ts';
-import { LEFT_OUT, Progress } from '../../src/queue/progress.ts';
+import { Progress } from '../../src/queue/progress.ts';
 
-const main = { position: 90, progress: new Progress(95, [], LEFT_OUT.none).encode(90, 'rules') };
+const main = { position: 90, progress: new Progress(95, [], false).encode(90, 'rules') };
 
 it('commits the plain progress of a lane that is alone', () => {
   expect(encodeLanes({ main, parked: new Map(), ahead: new Map([['a', 90]]) })).toEqual(main);
@@ -20,10 +20,10 @@ it('stores the lanes in a note that counts as no progress elsewhere', () => {
   const stored = encodeLanes(note);
   expect(stored).toEqual({
     position: 10,
-    progress: String.raw`[2,[80,"[1,\"rules\",0,5,[]]"],[["a",0,null]],[["b",83]]]`,
+    progress: String.raw`[[80,"[\"rules\",0,5,[]]"],[["a",0,null]],[["b",83]],[],"",""]`,
   });
   expect(decodeLanes(stored)).toEqual(note);
-  expect(Progress.decode(stored.progress, 10, 'rules', LEFT_OUT.all)).toBe(Progress.NONE);
+  expect(Progress.decode(stored.progress, 10, 'rules', false)).toBe(Progress.NONE);
 });
 
 it('leaves out the longest progress if the note is too long, and keeps all positions', () => {

@@ -206,7 +206,6 @@ describe('a round is repeated whole', () => {
 
   it.each<[string, (progress: string) => string]>([
     ['cut short', (progress) => progress.slice(0, -1)],
-    ['of a newer version', (progress) => progress.replace('[1,', '[2,')],
     ['malformed', (progress) => progress.replace('[[0,', '[["0",')],
   ])('if its progress is %s', async (_what, damage) => {
     const { rig, all } = await withStuckShard();
@@ -245,7 +244,7 @@ describe('progress', () => {
     const rig = new Rig({ queue_config: { min_shards: 2, max_samples_per_send: 6 } });
     rig.append(scrape(20, 1));
     await hang(rig, (request) => hasSeries(request, 'm19'));
-    expect(rig.progress).toBe('[1,"4f53cda18c2baa0c",0,1,[[0,1,1,1,1890435180,12,19]]]');
+    expect(rig.progress).toBe('["4f53cda18c2baa0c",0,1,[[0,1,1,1,1890435180,12,19]]]');
   });
 
   it('is committed before a shard sends its next request', async () => {

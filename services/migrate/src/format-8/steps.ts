@@ -1,6 +1,8 @@
 import type { MigrationStep } from '../step/step.ts';
+import { membersStep } from './alerts/members.ts';
 import { clustersStep } from './dedup/clusters.ts';
+import { FORWARD_STEPS } from './forward/index.ts';
 import { ROLLUP_STEPS } from './rollup/index.ts';
 
 /** The steps that take formats 1 to 7 to format 8, in order. */
-export const STEPS: readonly MigrationStep[] = [clustersStep, ...ROLLUP_STEPS];
+export const STEPS: readonly MigrationStep[] = [clustersStep, ...FORWARD_STEPS, ...ROLLUP_STEPS, membersStep];

@@ -15,7 +15,4 @@ export const FORWARD_GROUPS = {
       'A digest of the store’s `tenant_from`, a space, and the tenant whose part of the record was refused.',
     ),
   }),
-  alerts: group('`members`', ['alerts'], {
-    apiUrl: header('api-url', TEXT, 'Where the member serves its API.'),
-  }),
 };

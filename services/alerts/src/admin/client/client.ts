@@ -46,7 +46,7 @@ export class AlertsClient {
     return this.#call(call, (text) => JSON.parse(text || 'null') as Result);
   }
 
-  /** API v2 shows them as silences. Alertmanager and earlier versions know them only as that. */
+  /** API v2 shows them as silences. An Alertmanager at `console.alerts_url` knows them only as that. */
   async #acknowledgementsIn(groups: readonly GroupView[]): Promise<readonly AcknowledgementView[]> {
     if (!groups.some(({ alerts }) => alerts.some(({ status }) => status.silencedBy.length > 0))) return [];
     try {

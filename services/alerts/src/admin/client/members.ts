@@ -1,6 +1,6 @@
 import { readTopic } from '@tandem/admin/read-topic';
 import { LogError, type LogRecord, type RecordReader, topicName } from '@tandem/log';
-import { alertsClusterOf } from '@tandem/records';
+import { alertsClusterOf, memberRecord } from '@tandem/records';
 
 /** Heartbeats come twice a second. The rest allows for a log whose clock differs. */
 const RECENT_MS = 60_000;
@@ -9,7 +9,7 @@ const MEMBER_TIMEOUT_MS = 3000;
 interface Member {
   /** The name of its alerts cluster. */
   readonly cluster: string;
-  readonly headers: LogRecord['headers'];
+  readonly apiUrl: string | null;
 }
 
 /** Lists the live instances of the alerts service. Of several alerts clusters it takes the first by name. */
@@ -25,6 +25,9 @@ export async function liveMembers(log: RecordReader, prefix: string, nowMs: numb
   const live = [...latest]
     .filter(([, { value, timestampMs }]) => value !== null && timestampMs >= newestMs - MEMBER_TIMEOUT_MS)
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
-    .map(([key, { headers }]) => ({ cluster: alertsClusterOf(key), headers }));
+    .flatMap(([key, record]) => {
+      const member = memberRecord.decode(record);
+      return member.ok ? [{ cluster: alertsClusterOf(key), apiUrl: member.value.apiUrl }] : [];
+    });
   return live.filter(({ cluster }) => cluster === live[0]?.cluster);
 }

@@ -1,6 +1,5 @@
 import { Refused } from '@tandem/admin/refused';
 import type { RecordReader } from '@tandem/log';
-import { HEADER } from '@tandem/records';
 import { SecretUrl } from '@tandem/runtime/config';
 import { describeError } from '@tandem/runtime/errors';
 import { HttpClient, oneLine, Redactor } from '@tandem/runtime/http-client';
@@ -86,7 +85,7 @@ function sender({
 export async function liveUrls(log: RecordReader, config: ClientConfig, nowMs: number): Promise<readonly string[]> {
   const live = await liveMembers(log, config.stream.kafka.topic_prefix, nowMs);
   const urls = live
-    .map(({ headers }) => headers[HEADER.apiUrl] ?? '')
+    .map(({ apiUrl }) => apiUrl ?? '')
     .filter((url) => /^https?:$/u.test(URL.parse(url)?.protocol ?? ''));
   if (live.length === 0 || urls.length > 0) return urls;
   throw new Refused(503, 'cannot reach the alerts service: no instance announces its API; set console.alerts_url');

@@ -34,7 +34,17 @@ function needs(topic: string, { config = STORE, reloaded = config, running = [],
 test('a renamed target holds its samples under its first name', () => {
   const config = configFromText(STORE);
   const needsNow = needsOf({ services: ['forward'], layoutVersion: 0, initial: config, current: () => config });
-  const renamed = { id: 'first', name: 'store', store: '', host: '', isRemoved: false, startFrom: '', startMs: 0 };
+  const renamed = {
+    id: 'first',
+    name: 'store',
+    store: '',
+    place: '',
+    address: '',
+    host: '',
+    isRemoved: false,
+    startFrom: '',
+    startMs: 0,
+  };
   expect(needsNow('tandem.deduped', [], 0, () => encodeRegistry([renamed]))).toMatchObject({
     groups: ['tandem.forward.first'],
     shownAs: new Map([['tandem.forward.first', 'tandem.forward.store']]),
