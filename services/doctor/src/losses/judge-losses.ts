@@ -1,10 +1,12 @@
 import type { Instances } from '@tandem/admin/status/instances';
+import { formatTime } from '@tandem/admin/text/times';
 import type { Finding } from '@tandem/api/common';
 import { formatSeconds, plural } from '@tandem/api/format';
 import type { Losses } from '@tandem/api/overview';
 import type { PairAudit } from '@tandem/api/pairs';
 import type { RejectRow, Rejects } from '@tandem/api/system';
 import { MAYBE_REPEAT } from '@tandem/forward';
+import type { Undelivered } from '@tandem/forward/admin';
 
 import { listed } from '../findings/facts.ts';
 import { countedLosses, gapsAhead, uptimeMsOf } from './counted-losses.ts';
@@ -17,10 +19,11 @@ export interface LossEvidence extends Pick<Instances, 'instances' | 'problem'> {
   readonly audits: ReadonlyMap<string, Pick<PairAudit, 'faults'> | null> | undefined;
   readonly ledger: Drops | undefined;
   readonly rejects: Omit<Rejects, 'total'> | undefined;
+  readonly undelivered: readonly Undelivered[] | undefined;
   readonly nowMs: number;
 }
 
-/** Joins the audit, the ledger, the rejects and the counters into one answer. */
+/** Joins the audit, the ledger, the rejects, the backlogs of removed stores and the counters into one answer. */
 export function judgeLosses(evidence: LossEvidence): Losses {
   const { instances, ledger } = evidence;
   const losses = [
@@ -29,6 +32,7 @@ export function judgeLosses(evidence: LossEvidence): Losses {
     ...ledgerLosses(evidence),
     ...auditLosses(evidence),
     ...rejectLosses(evidence),
+    ...undeliveredLosses(evidence),
   ];
   const unread = unreadSources(evidence);
   const none =
@@ -115,12 +119,31 @@ function rejectLosses(evidence: LossEvidence): readonly Loss[] {
   );
 }
 
-function unreadSources({ audits, ledger, rejects, instances, problem }: LossEvidence): readonly string[] {
+/** The samples may not be missed, because the store may be gone for good. */
+function undeliveredLosses({ undelivered = [] }: LossEvidence): readonly Loss[] {
+  return undelivered.map(({ target, successor, fromMs, untilMs }) => {
+    const from = formatTime(fromMs);
+    const until = formatTime(untilMs);
+    const replay = `"tandem replay --target=${successor ?? 'NAME'} --from=${from} --to=${until}"`;
+    const remedy =
+      successor === undefined
+        ? `Put its entry back, or send them to another store with ${replay}.`
+        : `If ${successor} has taken its place, run ${replay}.`;
+    return {
+      what: `The samples since ${from} were undelivered when the store ${target} left the configuration at ${until}`,
+      isUnsure: true,
+      remedy: `${remedy} Do it soon, because the log no longer holds them back.`,
+    };
+  });
+}
+
+function unreadSources({ audits, ledger, rejects, undelivered, instances, problem }: LossEvidence): readonly string[] {
   const hasCounters = problem === null && instances.length > 0 && !instances.some(({ isSilent }) => isSilent);
   return [
     ...(audits === undefined ? ['the audit'] : []),
     ...(ledger?.isComplete === true ? [] : ['the ledger']),
     ...(rejects?.isComplete === true ? [] : ['the rejects']),
+    ...(undelivered === undefined ? ['the list of stores'] : []),
     ...(hasCounters ? [] : ['the counters of the instances']),
   ];
 }

@@ -15,6 +15,7 @@ const HEALTHY: LossEvidence = {
   audits: new Map([['t/c', { faults: 0 }]]),
   ledger: { drops: [], isComplete: true },
   rejects: { rejects: [], isComplete: true },
+  undelivered: [],
   nowMs: NOW_MS,
 };
 
@@ -113,4 +114,21 @@ test('a loss in the ledger is told once, however often it is read and counted, a
   const ledger = await drops.read(NOW_MS + DAY_MS, signal);
   expect(problemsWith({ instances, ledger })).toEqual([expect.stringContaining('dropped 7 samples (series-limit)')]);
   expect(problemsWith({ ledger: await drops.read(NOW_MS + DAY_MS + 1, signal) })).toEqual([]);
+});
+
+test('what a replaced store never got is listed, with the replay that sends it', () => {
+  const undelivered = [{ target: 'old', successor: 'new', fromMs: 60_000, untilMs: 120_000 }];
+  const { answer, findings } = judgeLosses({ ...HEALTHY, undelivered, nowMs: 180_000 });
+  expect(answer).toBe('Samples may have been lost in the last 24 hours.');
+  expect(findings).toEqual([
+    {
+      health: 'warning',
+      problem: expect.stringContaining(
+        'The samples since 1970-01-01T00:01:00.000Z were undelivered when the store old',
+      ),
+      remedy: expect.stringContaining(
+        '"tandem replay --target=new --from=1970-01-01T00:01:00.000Z --to=1970-01-01T00:02:00.000Z"',
+      ),
+    },
+  ]);
 });
