@@ -34,6 +34,7 @@ export function lossesReader(context: DoctorContext, sources: LossSources): () =
       attempt(() => readUndelivered(log, prefix, now() - DAY_MS, AbortSignal.timeout(timeoutMs))),
     ]);
     const audits = pairs && new Map(pairs.pairs.map((pair) => [`${pair.tenant}/${pair.cluster}`, pairs.auditOf(pair)]));
-    return judgeLosses({ instances, problem, audits, ledger, rejects, undelivered, nowMs: now() });
+    const pairFindings = pairs?.pairs.flatMap(({ findings }) => findings);
+    return judgeLosses({ instances, problem, audits, pairFindings, ledger, rejects, undelivered, nowMs: now() });
   };
 }
