@@ -77,8 +77,7 @@ function timedBodies(protocol: 'v1' | 'v2', sent: readonly Uint8Array[]): readon
     const kept = decoded.series.filter(({ labels, samples: [sample] }) => {
       const name = JSON.stringify(labels);
       const recordedMs = sample?.timestampMs ?? 0;
-      const series = seen.get(name) ?? { phaseMs: recordedMs % INTERVAL_MS, count: 0 };
-      seen.set(name, series);
+      const series = seen.getOrInsertComputed(name, () => ({ phaseMs: recordedMs % INTERVAL_MS, count: 0 }));
       regular.set(recordedMs, START_MS + series.phaseMs + series.count++ * INTERVAL_MS);
       return series.count > SKIPPED_SCRAPES && series.count <= SKIPPED_SCRAPES + SCRAPES;
     });

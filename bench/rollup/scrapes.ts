@@ -70,8 +70,7 @@ export class Scrapes {
   /** Returns a rule's expected values, keyed by the comma-joined label values. */
   valuesOf(rule: RateRule): ReadonlyMap<string, number> {
     const key = [rule.metric, ...rule.by].join();
-    const values = this.#values.get(key) ?? this.#workOut(rule);
-    this.#values.set(key, values);
+    const values = this.#values.getOrInsertComputed(key, () => this.#workOut(rule));
     return values;
   }
 

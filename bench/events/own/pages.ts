@@ -1,7 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import { LoopbackServer, readBody } from '@tandem/system-tests/harness/servers/loopback-server';
-import { entryOf } from '@tandem/runtime/maps';
 
 import { PROBE } from '../../alerting/rule-files.ts';
 
@@ -25,7 +24,7 @@ export class Pages extends LoopbackServer {
 
   /** Notes a firing alert. */
   see(cluster: string, scrapeMs: number): void {
-    entryOf(this.#scrapesMs, cluster, () => new Set<number>()).add(scrapeMs);
+    this.#scrapesMs.getOrInsertComputed(cluster, () => new Set<number>()).add(scrapeMs);
   }
 
   /** Returns the time of the newest scrape that has paged (Unix ms), or −∞. */

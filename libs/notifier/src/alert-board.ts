@@ -10,7 +10,6 @@ import {
   type Snapshot,
   SnapshotDecoder,
 } from '@tandem/rules/snapshots';
-import { entryOf } from '@tandem/runtime/maps';
 import { FEW_ALERTS_BYTES, type MemoryAccount, type MemoryBudget } from '@tandem/runtime/memory';
 
 import { AnnouncedAlerts, type OtherGroups, type Place, type Resolutions, type Stored } from './announced-alerts.ts';
@@ -75,11 +74,10 @@ export class AlertBoard {
 
   /** Takes any record of `rollups`, and returns whether it completed a snapshot with alerts. */
   add(record: LogRecord, partition: number): boolean {
-    const state = this.#partitions.get(partition) ?? {
+    const state = this.#partitions.getOrInsertComputed(partition, () => ({
       decoder: this.#newDecoder(),
       settled: record.offset,
-    };
-    this.#partitions.set(partition, state);
+    }));
     if (isSnapshot(record) && isSummary(record)) this.#summaries.add(record);
     const snapshot = isSummary(record) ? undefined : state.decoder.add(record);
     const offset = Math.min(state.settled, record.offset);
@@ -234,9 +232,8 @@ export class AlertBoard {
   #addSnapshot(stored: Stored): void {
     const { tenant, cluster } = stored;
     const id = idOf(stored);
-    const lanes = this.#groups.get(id) ?? new Map<string | undefined, AnnouncedAlerts>();
-    this.#groups.set(id, lanes);
-    if (lanes.size === 0) entryOf(this.#idsByTenant, tenant, () => new Set()).add(id);
+    const lanes = this.#groups.getOrInsertComputed(id, () => new Map<string | undefined, AnnouncedAlerts>());
+    if (lanes.size === 0) this.#idsByTenant.getOrInsertComputed(tenant, () => new Set()).add(id);
     // A reload may have given the group the other kind of lanes. Its alerts go on.
     const whole = cluster === undefined ? undefined : lanes.get(undefined);
     const isRegrouped = whole !== undefined || (cluster === undefined && lanes.size > 0 && !lanes.has(undefined));

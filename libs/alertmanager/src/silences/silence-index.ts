@@ -40,8 +40,7 @@ export class SilenceIndex {
   }
 
   #conditionsFor(name: string): LabelConditions {
-    const conditions = this.#byName.get(name) ?? new LabelConditions();
-    this.#byName.set(name, conditions);
+    const conditions = this.#byName.getOrInsertComputed(name, () => new LabelConditions());
     return conditions;
   }
 }

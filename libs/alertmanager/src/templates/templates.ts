@@ -86,8 +86,7 @@ export class Templates {
   html(source: string, data: TemplateData, markup?: 'mentions', listener: RenderListener = {}): string {
     const parsed = this.#parse(source);
     const environment = this.#environment(parsed, (name) => data.routeLabels.get(name) ?? '');
-    const escaped = this.#escaped.get(parsed) ?? escapeTemplate(parsed.body, environment);
-    this.#escaped.set(parsed, escaped);
+    const escaped = this.#escaped.getOrInsertComputed(parsed, () => escapeTemplate(parsed.body, environment));
     const rewritten: Environment = { ...environment, template: (name) => escaped.definitions.get(name) };
     const { output } = this.#run(escaped.body, rewritten, data, markup && DIALECTS[markup], listener);
     return markup ? DIALECTS[markup].escape(output) : output;
@@ -113,8 +112,9 @@ export class Templates {
       const path = [...callers, label];
       if (callers.includes(label)) throw new ValueError(`route label cycle detected: ${path.join(' -> ')}`);
       const source = data.routeLabels.get(label) ?? '';
-      const text = rendered.get(label) ?? this.#render(source, data, (other) => resolve(other, path), budget);
-      rendered.set(label, text);
+      const text = rendered.getOrInsertComputed(label, () =>
+        this.#render(source, data, (other) => resolve(other, path), budget),
+      );
       return text;
     };
     return resolve(name, []);
@@ -159,14 +159,12 @@ export class Templates {
 
   #parse(text: string): ParsedTemplate {
     if (this.#inline.size > MAX_CACHED) this.#inline.clear();
-    const parsed = this.#inline.get(text) ?? parseTemplate({ name: '', text }, TEMPLATE_FUNCTIONS);
-    this.#inline.set(text, parsed);
+    const parsed = this.#inline.getOrInsertComputed(text, () => parseTemplate({ name: '', text }, TEMPLATE_FUNCTIONS));
     return parsed;
   }
 
   #valueOf(data: TemplateData): Value {
-    const value = this.#values.get(data) ?? dataValue(data);
-    this.#values.set(data, value);
+    const value = this.#values.getOrInsertComputed(data, () => dataValue(data));
     return value;
   }
 }

@@ -61,8 +61,7 @@ export class Tenures {
 
   #tenureOf(source: TopicPartition): Tenure {
     const key = partitionKey(source);
-    const tenure = this.#open.get(key) ?? new Tenure(source, this.#request, this.#ending.get(key));
-    this.#open.set(key, tenure);
+    const tenure = this.#open.getOrInsertComputed(key, () => new Tenure(source, this.#request, this.#ending.get(key)));
     return tenure;
   }
 

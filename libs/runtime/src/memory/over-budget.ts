@@ -1,4 +1,3 @@
-import { entryOf } from '../maps.ts';
 import { gauge, type Instruments, type Logger, type Metrics } from '../telemetry/index.ts';
 
 export const OVER_BUDGET_METRICS = {
@@ -37,7 +36,7 @@ export class OverBudgetReport {
     const labels = { kind, name, tenant, cluster, label };
     const key = JSON.stringify(labels);
     const token = Symbol(key);
-    const tokens = entryOf(this.#shownBy, key, () => new Set()).add(token);
+    const tokens = this.#shownBy.getOrInsertComputed(key, () => new Set()).add(token);
     if (tokens.size === 1) {
       this.#gauge.set(labels, 1);
       const fields = { [kind]: name, tenant, cluster, label };
@@ -55,7 +54,7 @@ export class OverBudgetReport {
 export function grownLabel(series: Iterable<readonly { readonly name: string; readonly value: string }[]>): string {
   const valuesByName = new Map<string, Set<string>>();
   for (const labels of series)
-    for (const { name, value } of labels) entryOf(valuesByName, name, () => new Set()).add(value);
+    for (const { name, value } of labels) valuesByName.getOrInsertComputed(name, () => new Set()).add(value);
   let grown = { name: '', values: 1 };
   for (const [name, { size }] of valuesByName) if (size > grown.values) grown = { name, values: size };
   return grown.name;

@@ -33,7 +33,10 @@ export function followSecret(file: string, initial = ''): FollowedFiles<string> 
     checkWhole(text, path);
   };
   const read = (): string => readSecretFile(path);
-  return once(secrets, path, () => new FollowedFiles({ paths: [path], read, check, initial: initial || undefined }));
+  return secrets.getOrInsertComputed(
+    path,
+    () => new FollowedFiles({ paths: [path], read, check, initial: initial || undefined }),
+  );
 }
 
 /** Follows a bundle of authorities. It counts as valid until its last one ends, because old ones are often left in. */
@@ -46,7 +49,7 @@ export function followAuthorities(file: string): FollowedFiles<string> {
       check: (text) => checkCertificates(text, path),
       validityOf: (text) => validitiesIn(text).at(-1),
     });
-  return once(authorities, path, create);
+  return authorities.getOrInsertComputed(path, create);
 }
 
 /** Follows a certificate and its key as one, because they are seldom replaced at the same instant. */
@@ -65,7 +68,7 @@ export function followKeyPair(givenCert: PemSource, givenKey: PemSource): Follow
       isSame: (one, other) => one.cert === other.cert && one.key === other.key,
       validityOf: (pair) => validitiesIn(pair.cert).at(0),
     });
-  return once(keyPairs, JSON.stringify([cert, key]), create);
+  return keyPairs.getOrInsertComputed(JSON.stringify([cert, key]), create);
 }
 
 function withAbsolutePath({ text, file }: PemSource): PemSource {
@@ -74,10 +77,4 @@ function withAbsolutePath({ text, file }: PemSource): PemSource {
 
 function readPem({ text, file }: PemSource): string {
   return file === '' ? text : readPemFile(file);
-}
-
-function once<Value>(known: Map<string, Value>, key: string, create: () => Value): Value {
-  const value = known.get(key) ?? create();
-  known.set(key, value);
-  return value;
 }

@@ -1,6 +1,5 @@
 // Draws the random sample: an equal share for each job, from as many metrics of one scrape target as it allows.
 import { labelsKey } from '@tandem/promql';
-import { entryOf } from '@tandem/runtime/maps';
 
 import { FAMILY_LABELS, JOB_LABELS, type Labels, only, type Selector, TARGET_LABELS } from '../servers/selectors.ts';
 import type { Sides } from '../servers/sides.ts';
@@ -36,12 +35,15 @@ export class Draw {
   }
 
   offer(scope: Selector, family: Labels, series: number): void {
-    const jobs = entryOf(this.#strata, scope, () => new Map());
+    const jobs = this.#strata.getOrInsertComputed(scope, () => new Map());
     const job = labelsKey(only(family, JOB_LABELS));
-    const stratum = entryOf(jobs, job, () => ({ scope, job, series: 0, candidates: [] }));
+    const stratum = jobs.getOrInsertComputed(job, () => ({ scope, job, series: 0, candidates: [] }));
     const target = labelsKey(only(family, TARGET_LABELS));
     stratum.series += series;
-    stratum.candidates.push({ family, targetRank: entryOf(this.#ranks, target, () => rankOf(this.#seed, target)) });
+    stratum.candidates.push({
+      family,
+      targetRank: this.#ranks.getOrInsertComputed(target, () => rankOf(this.#seed, target)),
+    });
     if (stratum.candidates.length > 2 * this.#maxSeries) stratum.candidates = this.#best(stratum, this.#maxSeries);
   }
 

@@ -3,7 +3,6 @@ import type { Relabeling } from '@tandem/prometheus/relabel';
 import { labelsKey, labelValue, matchesAll } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { selectorText } from '@tandem/query-api';
-import { entryOf } from '@tandem/runtime/maps';
 
 import type { Naming } from './naming.ts';
 import {
@@ -120,7 +119,7 @@ export class Sides {
           references: [],
           stored: [],
         });
-        entryOf(joined, labelsKey(labels), create).references.push(item);
+        joined.getOrInsertComputed(labelsKey(labels), create).references.push(item);
       }
     }
     if (joined.size === 0) return [];
@@ -145,7 +144,7 @@ export class Sides {
         references: [],
         stored: [],
       });
-      entryOf(joined, labelsKey(rest), create).stored.push({ ...item, added });
+      joined.getOrInsertComputed(labelsKey(rest), create).stored.push({ ...item, added });
     }
     return [...joined.values()];
   }
@@ -212,7 +211,7 @@ export class Sides {
 function labelNamesOf(series: readonly Labelled[]): ReadonlyMap<string, ReadonlySet<string>> {
   const byFamily = new Map<string, Set<string>>();
   for (const { labels } of series) {
-    const names = entryOf(byFamily, labelsKey(only(labels, FAMILY_LABELS)), () => new Set());
+    const names = byFamily.getOrInsertComputed(labelsKey(only(labels, FAMILY_LABELS)), () => new Set());
     for (const { name } of labels) names.add(name);
   }
   return byFamily;

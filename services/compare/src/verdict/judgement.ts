@@ -1,6 +1,5 @@
 // Judges series as they are read, and keeps the findings and remarks.
 import { labelsKey, labelValue } from '@tandem/promql';
-import { entryOf } from '@tandem/runtime/maps';
 
 import { countIn, mergedTimes } from '../judge/copy.ts';
 import type { ValueCounts } from '../judge/judge-values.ts';
@@ -95,7 +94,7 @@ export class Judgement {
   }
 
   #remark(remark: Remark, { labels }: ReadSeries): void {
-    entryOf(this.remarks, remark, () => new Set()).add(labels);
+    this.remarks.getOrInsertComputed(remark, () => new Set()).add(labels);
   }
 }
 

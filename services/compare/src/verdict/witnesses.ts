@@ -2,7 +2,6 @@
 import { labelValue } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { selectorText } from '@tandem/query-api';
-import { entryOf } from '@tandem/runtime/maps';
 
 import { commonPace, mergedTimes, paceAt, runsThrough, type Span, stepsOf, widened, within } from '../judge/copy.ts';
 import type { Origin } from '../judge/judge-values.ts';
@@ -55,7 +54,10 @@ export class Witnesses {
     const server = this.#sides.references.find(({ name }) => name === series.references[0]?.server);
     if (server === undefined || !LOOPBACK.test(labelValue(series.scraped, 'instance'))) return false;
     const selector = [OF_A_SENDER, ...this.#selectorFor(server, series, TARGET_LABELS)];
-    return entryOf(this.#senders, selectorText(selector), async () => (await server.list(selector)).length > 0);
+    return this.#senders.getOrInsertComputed(
+      selectorText(selector),
+      async () => (await server.list(selector)).length > 0,
+    );
   }
 
   /** Returns whether a replica, or the one that a store follows, worked well throughout a span without having a series. */
@@ -103,7 +105,7 @@ export class Witnesses {
 
   #scrapesOf(server: Server, series: ReadSeries, names: readonly string[]): Promise<Scrapes> {
     const target = this.#selectorFor(server, series, names);
-    return entryOf(this.#scrapes, server.name + selectorText(target), () => server.scrapes(target));
+    return this.#scrapes.getOrInsertComputed(server.name + selectorText(target), () => server.scrapes(target));
   }
 
   #selectorFor(server: Server, { labels, scraped }: ReadSeries, names: readonly string[]): Selector {

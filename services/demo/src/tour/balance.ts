@@ -95,14 +95,12 @@ export class Balance {
   }
 
   #samplesOf(series: string): Samples {
-    const samples = this.#series.get(series) ?? { senders: new Map(), delivered: new Set() };
-    this.#series.set(series, samples);
+    const samples = this.#series.getOrInsertComputed(series, () => ({ senders: new Map(), delivered: new Set() }));
     return samples;
   }
 }
 
 function countsOf({ replicas }: Tally, replica: string): { acknowledged: number; delivered: number; lost: number } {
-  const counts = replicas.get(replica) ?? { acknowledged: 0, delivered: 0, lost: 0 };
-  replicas.set(replica, counts);
+  const counts = replicas.getOrInsertComputed(replica, () => ({ acknowledged: 0, delivered: 0, lost: 0 }));
   return counts;
 }

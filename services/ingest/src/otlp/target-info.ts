@@ -111,8 +111,7 @@ export class TargetInfo {
     const labels = resolve([...own, ...pair.filter(({ value }) => value !== '')]);
     const text = JSON.stringify(labels.map(({ name, value }) => [name, value]));
     const key = mapKeyOf(text);
-    const series = this.#series.get(key) ?? { labels, timesMs: new Set<number>() };
-    this.#series.set(key, series);
+    const series = this.#series.getOrInsertComputed(key, () => ({ labels, timesMs: new Set<number>() }));
     const { timesMs } = series;
     const before = timesMs.size;
     // The steps towards a future point would make the next samples of `target_info` late.

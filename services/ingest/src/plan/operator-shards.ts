@@ -42,8 +42,7 @@ const RELABELERS = new WeakMap<HaLabels, Relabeler>();
 
 /** Changes the cluster label of all series that come from a further shard. Their labels must be valid. */
 export function separateShards(protocol: Protocol, data: Uint8Array, names: TenantLabels): Relabeled | Failure {
-  const relabeler = RELABELERS.get(names) ?? shardRelabeler(names);
-  RELABELERS.set(names, relabeler);
+  const relabeler = RELABELERS.getOrInsertComputed(names, () => shardRelabeler(names));
   return relabeler.relabel(protocol, data);
 }
 

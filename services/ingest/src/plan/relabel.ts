@@ -38,8 +38,7 @@ export function relabelRequest(
   limits: TenantLimits,
   maxDecodedBytes: number,
 ): RelabeledRequest | Refusal {
-  const relabeler = RELABELERS.get(relabeling) ?? new Relabeler(relabeling);
-  RELABELERS.set(relabeling, relabeler);
+  const relabeler = RELABELERS.getOrInsertComputed(relabeling, () => new Relabeler(relabeling));
   const inflated = inflateSnappy(request.body, maxDecodedBytes, (data): RelabeledRequest | Refusal => {
     const scanned = scanRequest(request, data, widened(limits));
     if (!scanned.ok) return toRefusal(scanned);

@@ -144,8 +144,7 @@ export class SeriesLimit implements Component {
     atMs = this.#options.now(),
   ): Selected | undefined {
     const { tenant, pair, protocol, span } = headers;
-    const active = this.#tenants.get(tenant) ?? new ActiveSeries();
-    this.#tenants.set(tenant, active);
+    const active = this.#tenants.getOrInsertComputed(tenant, () => new ActiveSeries());
     active.usedAtMs = this.#options.now();
     const isKept = active.hear(pair?.cluster ?? '', span?.maxTimestampMs ?? atMs, atMs, caps);
     // Without its replica label, a series is the same for both replicas.

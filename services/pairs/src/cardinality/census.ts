@@ -94,8 +94,7 @@ export class Census {
     this.clusterLabels = this.clusterLabels?.filter((name) => naming.includes(name)) ?? naming;
     this.clusters.set(cluster, (this.clusters.get(cluster) ?? 0) + 1);
     const metricName = labels.find(({ name }) => name === '__name__')?.value ?? '';
-    const metric = this.metrics.get(metricName) ?? { series: 0, labels: new Set() };
-    this.metrics.set(metricName, metric);
+    const metric = this.metrics.getOrInsertComputed(metricName, () => ({ series: 0, labels: new Set() }));
     metric.series++;
     for (const label of labels) {
       if (!metric.labels.has(label.name)) this.#metricLabels++;

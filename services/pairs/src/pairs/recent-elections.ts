@@ -24,8 +24,7 @@ export class RecentElections {
     if (!decoded.ok) return;
     const election = decoded.value;
     const clusterId = clusterIdOf(election.tenant, election.cluster);
-    const kept = this.#clusters.get(clusterId) ?? { elections: [], failoverTimesMs: [] };
-    this.#clusters.set(clusterId, kept);
+    const kept = this.#clusters.getOrInsertComputed(clusterId, () => ({ elections: [], failoverTimesMs: [] }));
     // After the log has grown, a cluster's elections are in several partitions, which are read in any order.
     const place = kept.elections.findLastIndex(({ electedAtMs }) => electedAtMs <= election.electedAtMs) + 1;
     kept.elections.splice(place, 0, election);

@@ -7,7 +7,6 @@ import { FingerprintMap, labelValue, sortedLabels, type Value } from '@tandem/pr
 import { HEADER, isAggregates, isBody } from '@tandem/records';
 import { type Family, inflate, type SampleReader, strip, toV1 } from '@tandem/remote-write';
 import { readBody } from '@tandem/rollup/offline';
-import { entryOf } from '@tandem/runtime/maps';
 import { clusterLabelOf, type ClusterLabels } from '@tandem/rules/groups';
 
 export interface InventoryRequest {
@@ -61,7 +60,7 @@ export class InventoryReader {
         cluster === undefined ||
         labelValue(labels, clusterLabel) === cluster ||
         pairOfSeries(labels, clusterLabel) === cluster;
-      return entryOf(readers, own, () => new TenantReader(inventory, own, isInCluster));
+      return readers.getOrInsertComputed(own, () => new TenantReader(inventory, own, isInCluster));
     };
     for (let partition = (await this.#log.partitions(topic)) - 1; partition >= 0; partition--) {
       const from = await this.#log.offsetAt(topic, partition, Math.max(0, fromMs));

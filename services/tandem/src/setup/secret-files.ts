@@ -9,8 +9,7 @@ const known = new WeakMap<Sections, readonly SecretFiles[]>();
 
 /** Lists the files with the secrets for Kafka, Redis, the stores and other Alertmanagers, as far as they are in use. */
 export function clientSecretFiles(config: Sections): readonly SecretFiles[] {
-  const files = known.get(config) ?? secretFilesIn(sectionsInUse(config));
-  known.set(config, files);
+  const files = known.getOrInsertComputed(config, () => secretFilesIn(sectionsInUse(config)));
   return files;
 }
 

@@ -89,8 +89,7 @@ export class AlertTexts {
     if (!isAnnotation && this.#data.has(text)) return { marked: mark(text, this.#dialect.special), doubts: [] };
     const sources = this.#expanded.get(text);
     if (sources === undefined || !this.#isSpecial(text)) return { marked: text, doubts: [] };
-    const marked = this.#marked.get(text) ?? this.#markAnnotation(text, sources, budget);
-    this.#marked.set(text, marked);
+    const marked = this.#marked.getOrInsertComputed(text, () => this.#markAnnotation(text, sources, budget));
     return marked;
   }
 

@@ -24,8 +24,7 @@ const MAX_ZONES = 1000;
 export function loadZone(name: string): Zone {
   if (name === '' || name === 'UTC') return UTC;
   if (zones.size > MAX_ZONES) zones.clear();
-  const zone = zones.get(name) ?? createZone(name);
-  zones.set(name, zone);
+  const zone = zones.getOrInsertComputed(name, () => createZone(name));
   return zone;
 }
 

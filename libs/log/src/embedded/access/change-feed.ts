@@ -85,8 +85,7 @@ export class ChangeFeed {
   wait(key: string, condition: () => boolean, signal: AbortSignal): Promise<void> {
     if (signal.aborted || condition()) return Promise.resolve();
     return new Promise((resolve) => {
-      const waiters = this.#waiters.get(key) ?? new Set();
-      this.#waiters.set(key, waiters);
+      const waiters = this.#waiters.getOrInsertComputed(key, () => new Set());
       const wake = (): void => {
         waiters.delete(waiter);
         if (waiters.size === 0 && this.#waiters.get(key) === waiters) this.#waiters.delete(key);

@@ -158,8 +158,7 @@ export class Contents {
     const removed = new Set([...this.#unlisted].flatMap((name) => this.segments.get(name) ?? []));
     const changes = new Map<string, { readonly extents: PlacedExtent[]; readonly keyed: Entry[] }>();
     const changeOf = (key: string): { readonly extents: PlacedExtent[]; readonly keyed: Entry[] } => {
-      const change = changes.get(key) ?? { extents: [], keyed: [] };
-      changes.set(key, change);
+      const change = changes.getOrInsertComputed(key, () => ({ extents: [], keyed: [] }));
       return change;
     };
     for (const segment of removed) {

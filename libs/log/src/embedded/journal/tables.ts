@@ -82,8 +82,7 @@ export class Rows implements RowReader {
   }
 
   apply([table, key, value]: Row): void {
-    const rows = this.#tables.get(table) ?? new Map<string, unknown>();
-    this.#tables.set(table, rows);
+    const rows = this.#tables.getOrInsertComputed(table, () => new Map<string, unknown>());
     if (value === null) rows.delete(key);
     else rows.set(key, value);
   }

@@ -139,8 +139,7 @@ export class BorrowedMetrics implements Pick<Metrics, 'instruments' | 'beforeRea
   #changeOf(metric: string, labels: Labels): Change {
     if (this.#changes.size === 0) setImmediate(() => this.#flush());
     const key = metric + JSON.stringify(labels);
-    const change = this.#changes.get(key) ?? { metric, labels };
-    this.#changes.set(key, change);
+    const change = this.#changes.getOrInsertComputed(key, () => ({ metric, labels }));
     return change;
   }
 

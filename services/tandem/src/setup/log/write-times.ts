@@ -13,8 +13,7 @@ export class WriteTimes {
   readonly #byBroker = new Map<string, Write[]>();
 
   note(broker: string, write: Write): void {
-    const writes = this.#byBroker.get(broker) ?? [];
-    this.#byBroker.set(broker, writes);
+    const writes = this.#byBroker.getOrInsertComputed(broker, () => []);
     if (writes.push(write) > MAX_WRITES) writes.shift();
   }
 
