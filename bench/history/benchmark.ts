@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import { topicName, topicSettings } from '@tandem/log';
+import { storeFirstLayout, topicName, topicSettings } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { type AlertsPeer, delay, launchAlerts, tempDir } from '@tandem/testing';
 
@@ -69,7 +69,9 @@ async function write(shape: MonthShape, path: string): Promise<number> {
   const log = await openEmbeddedLog({ path });
   let bytes = 0;
   try {
-    await log.createTopics(topicSettings({ prefix: PREFIX, partitions: shape.partitions }));
+    const settings = topicSettings({ prefix: PREFIX, partitions: shape.partitions });
+    await storeFirstLayout(log, settings, { prefix: PREFIX });
+    await log.createTopics(settings);
     for (const batch of recordsOf(shape, Date.now(), topicName(PREFIX, 'notifications'))) {
       await log.append(batch);
       for (const { value } of batch) bytes += value?.length ?? 0;

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import { type OutgoingRecord, topicName, topicSettings } from '@tandem/log';
+import { type OutgoingRecord, storeFirstLayout, topicName, topicSettings } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { alertsKey, episodeRecord } from '@tandem/records';
 import { anonymousMemoryOf, MIB } from '@tandem/system-tests/harness/measure/process-usage';
@@ -84,7 +84,9 @@ async function writeEpisodes(path: string): Promise<void> {
   const log = await openEmbeddedLog({ path });
   const fromMs = Date.now() - DAYS * 86_400_000;
   try {
-    await log.createTopics(topicSettings({ prefix: PREFIX, partitions: 8 }));
+    const settings = topicSettings({ prefix: PREFIX, partitions: 8 });
+    await storeFirstLayout(log, settings, { prefix: PREFIX });
+    await log.createTopics(settings);
     for (let first = 0; first < EPISODES; first += BATCH) {
       await log.append(Array.from({ length: BATCH }, (_, n) => recordsOf(first + n, fromMs)).flat());
     }

@@ -8,18 +8,27 @@ export { repartitionedTopicsByName, LayoutMap } from './repartition/layout-map.t
 export {
   REPARTITIONED_TOPICS,
   type RepartitionedTopic,
-  LAYOUT_PARTITION,
-  layoutRecord,
+  FIXED_TOPICS,
+  MAX_MERGE_PARTITIONS,
+  MERGE_TOPICS,
   type LogLayout,
   physicalTopicName,
   type PastLayout,
-  readLayout,
   type SpreadClusterLayout,
   startOf,
   validateGrowth,
 } from './repartition/layout.ts';
-export { impliedLayout } from './repartition/implied-layout.ts';
-export { readLastRestore, restoreRecord } from './repartition/restores.ts';
+export { defaultPartitions, storeFirstLayout } from './repartition/first-layout.ts';
+export {
+  countPartitions,
+  FORMAT,
+  LAYOUT_PARTITION,
+  layoutRecord,
+  readLayout,
+  readLayoutRecord,
+  requireLayout,
+} from './repartition/stored-layout.ts';
+export { keptRestoreHeaders, readLastRestore, restoreRecord } from './repartition/restores.ts';
 export { LogError, type LogErrorReason, OUT_OF_SPACE } from './log-error.ts';
 export {
   type Claim,

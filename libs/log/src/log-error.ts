@@ -7,6 +7,8 @@ export type LogErrorReason =
   | 'too-large'
   | 'unknown-topic'
   | 'misconfigured'
+  | 'earlier-format'
+  | 'later-format'
   | 'closed';
 
 const CODES: Readonly<Record<LogErrorReason, ErrorCode>> = {
@@ -16,6 +18,8 @@ const CODES: Readonly<Record<LogErrorReason, ErrorCode>> = {
   'too-large': 'TANDEM_LOG_TOO_LARGE',
   'unknown-topic': 'TANDEM_LOG_UNKNOWN_TOPIC',
   misconfigured: 'TANDEM_LOG_MISCONFIGURED',
+  'earlier-format': 'TANDEM_LOG_FORMAT',
+  'later-format': 'TANDEM_LOG_FORMAT',
   closed: 'TANDEM_LOG_CLOSED',
 };
 

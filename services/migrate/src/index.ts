@@ -1,2 +1,1 @@
-export { STEPS } from './format-8/steps.ts';
-export type { MigrationConfig } from './step/step.ts';
+export { type Installation, migrateInstallation } from './run/installation.ts';

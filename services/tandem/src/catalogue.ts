@@ -7,6 +7,7 @@ import type { DemoHost } from '@tandem/demo/tour/stage';
 import type { DoctorHost } from '@tandem/doctor';
 import { DOCTOR_OPERATIONS, RULES_WHY } from '@tandem/doctor/operations';
 import { FORWARD_OPERATIONS, type ForwardHost } from '@tandem/forward/operations';
+import { MIGRATE_OPERATIONS, type MigrateHost } from '@tandem/migrate/operations';
 import { PAIRS_OPERATIONS } from '@tandem/pairs/operations';
 import { ROLLUP_OPERATIONS, type RollupHost } from '@tandem/rule-tools/operations';
 import type { TopicsHost } from '@tandem/topics';
@@ -15,7 +16,13 @@ import { TOPICS_OPERATIONS } from '@tandem/topics/operations';
 import type { TandemConfig } from './setup/config/schema.ts';
 
 /** All that the packages' local operations need from this one. */
-export type TandemHost = Host<TandemConfig> & TopicsHost & DemoHost & DoctorHost & ForwardHost & RollupHost;
+export type TandemHost = Host<TandemConfig> &
+  TopicsHost &
+  DemoHost &
+  DoctorHost &
+  ForwardHost &
+  RollupHost &
+  MigrateHost;
 
 const CHECK_CONFIG: Operation<TandemConfig, TandemHost> = operation({
   group: CHECK,
@@ -52,6 +59,7 @@ export const OPERATIONS: readonly Operation<TandemConfig, TandemHost>[] = [
   RULES_WHY,
   ...COMPARE_OPERATIONS,
   ...TOPICS_OPERATIONS,
+  ...MIGRATE_OPERATIONS,
   ...DEMO_OPERATIONS,
   HASH_PASSWORD,
 ];

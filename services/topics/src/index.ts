@@ -11,3 +11,4 @@ export { growPartitions } from './layout/change-layout.ts';
 export { unsealedMsOf } from './layout/rules-reach.ts';
 export { type TopicsHost } from './commands/host.ts';
 export { type TopicsConfig } from './config.ts';
+export { isLayoutLost, withLayoutLock } from './layout/layout-lock.ts';

@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { topicSettings } from '@tandem/log';
+import { storeFirstLayout, topicSettings } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { compress, encode } from '@tandem/remote-write';
 import {
@@ -327,7 +327,9 @@ describeWithMounts('on a small disk', () => {
   ])('reports that it %s, and does not blame the services for their silence', async (fault, script) => {
     await mkdir(join(folder.path, 'data'));
     const log = await openEmbeddedLog({ path: join(folder.path, 'log'), housekeepingMs: Infinity });
-    await log.createTopics(topicSettings({ prefix: 'tandem.', partitions: 2 })).finally(() => log.close());
+    const settings = topicSettings({ prefix: 'tandem.', partitions: 2 });
+    await storeFirstLayout(log, settings, { prefix: 'tandem.' });
+    await log.createTopics(settings).finally(() => log.close());
     const volume = withSmallFileSystem(join(folder.path, 'data'), 256 * 1024 ** 2);
     const runWith = [...volume, 'sh', '-c', `cp -r log data && ${script} && exec "$@"`, 'sh'];
     const { code, states, texts } = await runDoctor(folder.path, site(), { runWith });

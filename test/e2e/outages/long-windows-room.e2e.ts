@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterAll, expect, test } from '@jest/globals';
-import { topicSettings } from '@tandem/log';
+import { storeFirstLayout, topicSettings } from '@tandem/log';
 import { openEmbeddedLog } from '@tandem/log/embedded';
 import { PartIndex, PartStore } from '@tandem/rollup/parts';
 import { SPAN_MS, spanAt } from '@tandem/rules/parts';
@@ -24,7 +24,9 @@ afterAll(async () => {
 /** Leaves the parts of a window of recorded series, a MiB for each half hour. No rule reads them. */
 async function storeWindows(halfHours: number): Promise<void> {
   const log = await openEmbeddedLog({ path: join(folder.path, 'data/log') });
-  await log.createTopics(topicSettings({ prefix: 'tandem.', partitions: 1 }));
+  const settings = topicSettings({ prefix: 'tandem.', partitions: 1 });
+  await storeFirstLayout(log, settings, { prefix: 'tandem.' });
+  await log.createTopics(settings);
   const store = new PartStore({
     log,
     topics,

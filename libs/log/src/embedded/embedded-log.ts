@@ -40,8 +40,8 @@ export interface EmbeddedLog extends Log {
   usage(): LogUsage;
   /** Lists the partitions that groups have claimed at any time. */
   claimed(): readonly GroupPartition[];
-  /** Returns the ids of the running processes that have joined a group. It misses those in other containers. */
-  consumerPids(): readonly number[];
+  /** Returns the ids of the running processes that are members of groups. It misses those in other containers. */
+  consumerPids(isCounted?: (group: string) => boolean): readonly number[];
   /** Returns the damage that any process has found since the last repair. */
   damage(): readonly Damage[];
   /** Checks the records, the newest first, until the signal aborts. The result includes the damage that was known. */
@@ -211,8 +211,12 @@ class Client implements EmbeddedLog {
     return Array.from(this.#store.rows.all('claims').keys(), parseClaimKey);
   }
 
-  consumerPids(): readonly number[] {
-    const processes = Array.from(this.#store.rows.all('sessions').values(), ({ process }) => process);
+  consumerPids(isCounted: (group: string) => boolean = () => true): readonly number[] {
+    const { rows } = this.#store;
+    const members = [...rows.all('groups')].flatMap(([name, group]) =>
+      isCounted(name) ? Object.values(group.members) : [],
+    );
+    const processes = members.flatMap(({ session }) => rows.get('sessions', session)?.process ?? []);
     return [...new Set(processes.filter((one) => isSameScope(one) && !hasEnded(one)).map(({ pid }) => pid))];
   }
 

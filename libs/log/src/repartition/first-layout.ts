@@ -1,68 +1,103 @@
 import type { Log, TopicOutcome } from '../log.ts';
 import { isSmallTopic, type TopicId, topicName, type TopicSettings } from '../topics.ts';
-import { countPartitions } from './implied-layout.ts';
 import {
-  layoutRecord,
+  FIXED_TOPICS,
   type LogLayout,
   MAX_MERGE_PARTITIONS,
   MERGE_TOPICS,
-  readLayout,
   type SpreadClusterLayout,
 } from './layout.ts';
+import { countPartitions, layoutRecord, readLayout, withoutLayoutError } from './stored-layout.ts';
 
 export interface FirstLayoutOptions {
   /** The topic name prefix. */
   readonly prefix: string;
   /** The spread clusters that are stored if this creates the log. */
   readonly firstSpread?: readonly SpreadClusterLayout[];
-  /** Whether other tools can change the topics. A new log is then lean. */
+  /** Whether other tools can change the topics, as on Kafka. The topics that hold little then get one partition. */
   readonly hasOtherAdmins?: boolean;
 }
 
 /**
- * Stores the partition count and the spread clusters of a log that is about to be created. No sample can precede them,
- * so all processes divide all samples alike.
+ * Stores the format and the layout of a log whose topics are about to be created, or are still empty. No sample can
+ * precede them, so all processes divide all samples alike. A log that has only served alerts gets its partition count
+ * and its spread clusters anew with the topics of the pipeline.
  *
  * @param log the raw driver
+ * @param topics the topics that are wanted, which must include `layout`
  * @returns the outcome for the topic `layout`, or `undefined` if it has stored nothing
+ * @throws {LogError} `earlier-format` if the topics have records but no layout
  */
 export async function storeFirstLayout(
   log: Log,
   topics: readonly TopicSettings[],
-  { prefix, firstSpread: spread = [], hasOtherAdmins = false }: FirstLayoutOptions,
+  options: FirstLayoutOptions,
 ): Promise<TopicOutcome | undefined> {
-  const find = (id: TopicId): TopicSettings | undefined => topics.find(({ name }) => name === topicName(prefix, id));
-  const samples = find('samples');
-  const clusters = find('clusters');
-  const layout = find('layout');
-  if (samples === undefined || clusters === undefined || layout === undefined) return undefined;
-  const stored = await readLayout(log, layout.name);
-  const isWide = samples.partitions > MAX_MERGE_PARTITIONS;
-  // The layout of an attempt that was interrupted is replaced, even by one without a list.
-  if (stored !== undefined && stored.version > 0) return undefined;
-  // A log that has only lost one topic is not new.
-  const mismatches = await log.checkTopics([samples, clusters]);
-  if (mismatches.filter(({ actual }) => actual === 'missing').length < 2) return undefined;
-  // Alerts may have run by themselves before, and their keys must stay where they are.
-  const small = topics.filter(({ name }) => hasOtherAdmins && isSmallTopic(prefix, name));
-  const counts = await Promise.all(small.map(({ name }) => countPartitions(log, name)));
-  const isLean = hasOtherAdmins && counts.every((count) => count <= 1);
+  const { prefix, firstSpread: spread = [], hasOtherAdmins = false } = options;
+  const settings = topics.find(({ name }) => name === topicName(prefix, 'layout'));
+  if (settings === undefined) return undefined;
+  const stored = await readLayout(log, settings.name);
+  if (stored !== undefined && !(await lacksPipeline(log, stored, topics, prefix))) return undefined;
+  const counts = new Map<string, number>();
+  for (const { name } of topics) counts.set(name, await countPartitions(log, name));
   // An attempt that was interrupted has left `layout`, and any other topic only after its record.
-  const isUnused = small.every(({ name }, index) => name === layout.name || counts[index] === 0);
+  const others = [...counts].filter(([name]) => name !== settings.name);
+  if (stored === undefined && (await hasAnyRecord(log, others))) {
+    // Another process may have created the log meanwhile.
+    if ((await readLayout(log, settings.name)) === undefined) throw withoutLayoutError(settings.name);
+    return undefined;
+  }
+  const existing = (id: TopicId): number | undefined => counts.get(topicName(prefix, id)) || undefined;
+  const partitions = existing('samples') ?? settings.partitions;
+  const countOf = (id: TopicId): number => {
+    const count = existing(id);
+    if (count === undefined) return defaultPartitions(id, partitions, options);
+    return stored?.fixedPartitions[id] ?? (hasOtherAdmins ? Math.min(count, partitions) : count);
+  };
+  const [outcome] = await log.createTopics([{ ...settings, partitions: countOf('layout') }]);
+  const isUnused = others.every(([, count]) => count === 0);
   const isLoopbackByDefault = hasOtherAdmins && (isUnused || stored?.isLoopbackByDefault === true);
-  const [outcome] = await log.createTopics([isLean ? { ...layout, partitions: 1 } : layout]);
-  const ofResults = await Promise.all(MERGE_TOPICS.map((id) => countPartitions(log, topicName(prefix, id))));
-  const isLimited = isWide && ofResults.every((count) => count <= MAX_MERGE_PARTITIONS);
+  const fixed = FIXED_TOPICS.map((id) => [id, countOf(id)] as const);
   const first: LogLayout = {
+    ...stored,
     version: 0,
-    partitions: samples.partitions,
+    partitions,
     past: [],
-    ...(isLean && { isLean }),
+    spread,
+    fixedPartitions: Object.fromEntries(fixed),
     isByCluster: true,
     ...(isLoopbackByDefault && { isLoopbackByDefault }),
-    ...(isLimited && { mergePartitions: MAX_MERGE_PARTITIONS }),
-    ...(spread.length > 0 && { spread }),
   };
-  await log.append([layoutRecord(layout.name, first)]);
+  await log.append([layoutRecord(settings.name, first)]);
   return outcome;
+}
+
+/** Returns the partitions with which Tandem creates one of the `FIXED_TOPICS` in a log of so many partitions. */
+export function defaultPartitions(
+  id: TopicId,
+  partitions: number,
+  { prefix, hasOtherAdmins = false }: FirstLayoutOptions,
+): number {
+  if (hasOtherAdmins && isSmallTopic(prefix, topicName(prefix, id))) return 1;
+  return MERGE_TOPICS.some((merged) => merged === id) ? Math.min(partitions, MAX_MERGE_PARTITIONS) : partitions;
+}
+
+/** Whether the topics of the pipeline are wanted for the first time. A log that has only lost one of them is not new. */
+async function lacksPipeline(
+  log: Log,
+  { version }: LogLayout,
+  topics: readonly TopicSettings[],
+  prefix: string,
+): Promise<boolean> {
+  const names = [topicName(prefix, 'samples'), topicName(prefix, 'clusters')];
+  if (version > 0 || !topics.some(({ name }) => names.includes(name))) return false;
+  return (await Promise.all(names.map((name) => countPartitions(log, name)))).every((count) => count === 0);
+}
+
+async function hasAnyRecord(log: Log, counts: readonly (readonly [string, number])[]): Promise<boolean> {
+  for (const [topic, count] of counts) {
+    const bounds = await Promise.all(Array.from({ length: count }, (_, partition) => log.bounds(topic, partition)));
+    if (bounds.some(({ end }) => end > 0)) return true;
+  }
+  return false;
 }

@@ -1,8 +1,7 @@
 import type { OutgoingRecord } from '../record.ts';
-import { isSmallTopic, type TopicId, topicName, type TopicSettings } from '../topics.ts';
+import { type TopicId, topicName, type TopicSettings } from '../topics.ts';
 import {
   type LogLayout,
-  originalPartitions,
   partitionsOf,
   physicalTopicName,
   REPARTITIONED_TOPICS,
@@ -38,11 +37,8 @@ export class LayoutMap {
     return this.#names.get(topic) ?? topic;
   }
 
-  /** Returns a topic's partition count. Topics that are not split keep their original count. */
   partitionsOf(topic: string): number {
-    const id = this.#ids.get(topic);
-    if (id !== undefined) return partitionsOf(this.layout, id);
-    return this.layout.isLean === true && isSmallTopic(this.#prefix, topic) ? 1 : originalPartitions(this.layout);
+    return partitionsOf(this.layout, topic.slice(this.#prefix.length) as TopicId);
   }
 
   /** Returns a partition's segments, oldest first. The last is the active one. */
@@ -82,9 +78,9 @@ export class LayoutMap {
 
   /** Returns the settings of the physical topics that only earlier layouts have, oldest first. */
   pastSettings(topics: readonly TopicSettings[]): readonly TopicSettings[] {
-    const { past, mergePartitions } = this.layout;
+    const { past } = this.layout;
     return past.flatMap(({ version, partitions }, at) => {
-      const earlier = new LayoutMap({ version, partitions, mergePartitions, past: past.slice(0, at) }, this.#prefix);
+      const earlier = new LayoutMap({ ...this.layout, version, partitions, past: past.slice(0, at) }, this.#prefix);
       return topics.filter(({ name }) => this.#ids.has(name)).map((topic) => earlier.settings(topic));
     });
   }

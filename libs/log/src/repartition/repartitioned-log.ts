@@ -13,21 +13,19 @@ import {
 } from '../log.ts';
 import { firstRecordFrom } from '../read.ts';
 import type { LogRecord, OutgoingRecord, Position, RecordBatch } from '../record.ts';
-import { isSmallTopic, topicName, type TopicSettings } from '../topics.ts';
+import { topicName, type TopicSettings } from '../topics.ts';
 import { type FirstLayoutOptions, storeFirstLayout } from './first-layout.ts';
-import { impliedLayout } from './implied-layout.ts';
 import { LayoutMap, repartitionedTopicsByName } from './layout-map.ts';
 import {
   type LogLayout,
   originalPartitions,
   physicalTopicName,
-  readLayout,
   type RepartitionedTopic,
   type Segment,
-  waitForOtherLayout,
 } from './layout.ts';
 import { logicalClaim } from './logical-claim.ts';
 import { observedClaim, type WriteObserver } from './observed-claim.ts';
+import { requireLayout, waitForOtherLayout } from './stored-layout.ts';
 import { withoutSuperseded } from './superseded.ts';
 
 /** A partition number together with the topic's partition count. */
@@ -69,7 +67,8 @@ export interface RepartitionedLogOptions extends FirstLayoutOptions {
  * under the original names with continuous offsets. A partition starts with the records it inherits from its parent,
  * so readers find the full history of their keys. Partitions that other tools have added to a topic are hidden.
  *
- * The layout is loaded on first use and stays fixed for as long as the log is open.
+ * The layout is loaded on first use and stays fixed for as long as the log is open. Every call that touches a topic
+ * fails with `earlier-format` or `later-format` unless the log has this version's format.
  */
 export class RepartitionedLog implements Log {
   readonly #log: Log;
@@ -82,7 +81,6 @@ export class RepartitionedLog implements Log {
   /** The memberships with `keepsState`. */
   readonly #stateful = new Set<Membership>();
   #map: Promise<LayoutMap | undefined> | undefined;
-  #impliedMap: Promise<LayoutMap | undefined> | undefined;
 
   constructor(options: RepartitionedLogOptions) {
     const { log, prefix, past, onLayout } = options;
@@ -99,12 +97,12 @@ export class RepartitionedLog implements Log {
     return this.#log;
   }
 
-  /** The version of the layout in use. It is known once a topic that layouts affect has been used. */
+  /** The version of the layout in use. It is known once a topic has been used. */
   get layoutVersion(): number {
     return this.#layout?.version ?? 0;
   }
 
-  /** The partitions of that layout, if the log stores it. */
+  /** The partitions of that layout. */
   get layoutPartitions(): number | undefined {
     return this.#layout?.partitions;
   }
@@ -114,14 +112,14 @@ export class RepartitionedLog implements Log {
     return this.#layout?.isByCluster === true;
   }
 
-  /** The spread clusters of that layout, if it names them. */
-  get spread(): LogLayout['spread'] {
+  /** The spread clusters of that layout. */
+  get spread(): LogLayout['spread'] | undefined {
     return this.#layout?.spread;
   }
 
   /** Resolves to true when another layout becomes active, or to false if the signal aborts first. */
   async waitUntilOutdated(signal: AbortSignal): Promise<boolean> {
-    const own = (await this.#loadMap())?.layout;
+    const own = (await this.#loadMap([]))?.layout;
     return (await waitForOtherLayout(this.#log, this.#layoutTopic, own, signal)) !== undefined;
   }
 
@@ -139,9 +137,13 @@ export class RepartitionedLog implements Log {
   }
 
   async *read(request: ReadRequest): AsyncGenerator<RecordBatch, void, void> {
-    const compactedTo = (await this.#loadMap())?.compactedTo(request.topic, request.partition) ?? 0;
+    const { topic, partition, from } = request;
+    const compactedTo = (await this.#loadMap([topic]))?.compactedTo(topic, partition) ?? 0;
     const read = (range: ReadRequest): AsyncIterable<RecordBatch> => this.#readSegments(range);
-    yield* request.from < compactedTo ? withoutSuperseded(read, request, compactedTo) : read(request);
+    if (from >= compactedTo) return yield* read(request);
+    // A topic that was made anew or restored since the migration may be shorter.
+    const { end } = await this.bounds(topic, partition);
+    yield* withoutSuperseded(read, request, Math.min(compactedTo, end));
   }
 
   async *#readSegments(request: ReadRequest): AsyncGenerator<RecordBatch, void, void> {
@@ -225,18 +227,17 @@ export class RepartitionedLog implements Log {
   }
 
   async partitions(topic: string): Promise<number> {
-    const map = await this.#mapFor([topic]);
-    if (map !== undefined) return map.partitionsOf(topic);
-    const actual = await this.#log.partitions(topic);
-    const inUse = (await this.#mapInUse())?.partitionsOf(topic) ?? actual;
-    return this.#topics.has(topic) ? inUse : Math.min(inUse, actual);
+    const map = await this.#loadMap([topic]);
+    // The driver tells whether the topic exists.
+    const actual = await this.#log.partitions(map?.nameOf(topic) ?? topic);
+    return map?.partitionsOf(topic) ?? actual;
   }
 
   /** Returns the partitions that `samples` was created with, however it has grown since. */
   async originalPartitions(): Promise<number> {
-    const map = await this.#mapInUse();
-    if (map === undefined) return this.#log.partitions(topicName(this.#options.prefix, 'samples'));
-    return originalPartitions(map.layout);
+    const samples = topicName(this.#options.prefix, 'samples');
+    const map = await this.#loadMap([samples]);
+    return map === undefined ? this.#log.partitions(samples) : originalPartitions(map.layout);
   }
 
   /** Whether the members of this client that keep state hold all that their groups mean for them. */
@@ -266,7 +267,7 @@ export class RepartitionedLog implements Log {
 
   async #join(request: JoinRequest): Promise<Membership> {
     const map = await this.#mapFor(request.topics);
-    const inUse = await this.#mapInUse();
+    const inUse = await this.#loadMap(request.topics);
     const partitions = new Map(
       inUse && request.topics.map((topic) => [inUse.nameOf(topic), inUse.partitionsOf(topic)]),
     );
@@ -345,9 +346,11 @@ export class RepartitionedLog implements Log {
   }
 
   async createTopics(topics: readonly TopicSettings[]): Promise<readonly TopicOutcome[]> {
-    const first = await storeFirstLayout(this.#log, topics, this.#options);
-    if (first !== undefined) this.#map = undefined;
-    const map = await this.#mapInUse();
+    const isGiven = this.#options.layout !== undefined;
+    const first = isGiven ? undefined : await storeFirstLayout(this.#log, topics, this.#options);
+    // This process or another one may have replaced the layout of a log that had only served alerts.
+    if (this.layoutVersion === 0) this.#map = undefined;
+    const map = await this.#loadMap(topics.map(({ name }) => name));
     if (map === undefined) return this.#log.createTopics(topics);
     const outcomes = await this.#log.createTopics(topics.map((topic) => map.settings(topic)));
     return outcomes.map(({ topic, outcome }, index) =>
@@ -360,22 +363,18 @@ export class RepartitionedLog implements Log {
     topics: readonly TopicSettings[],
     onDifference?: (difference: TopicDifference) => void,
   ): Promise<readonly TopicMismatch[]> {
-    const map = await this.#mapInUse();
+    const names = topics.map(({ name }) => name);
+    const map = await this.#loadMap(names);
     if (map === undefined) {
       const found = await this.#log.checkTopics(topics, onDifference);
       // Another process may have created the log meanwhile, whose small topics then have a single partition.
-      const isNew = found.some(({ setting }) => setting === 'partitions') && (await this.#mapInUse()) !== undefined;
-      return isNew ? this.checkTopics(topics, onDifference) : found;
+      return (await this.#loadMap(names)) === undefined ? found : this.checkTopics(topics, onDifference);
     }
     const { layout } = map;
     const known = new Set([layout, ...layout.past].map(({ partitions }) => partitions));
     const unknown = topics.find(({ name, partitions }) => this.#topics.has(name) && !known.has(partitions));
     const physical = topics.map((topic) => map.settings(topic));
-    // Small topics work with a single partition also if the layout that said so has been deleted.
-    const mismatches = (await this.#log.checkTopics(physical, onDifference)).filter(
-      ({ topic, setting, actual }) =>
-        setting !== 'partitions' || actual !== '1' || !isSmallTopic(this.#options.prefix, topic),
-    );
+    const mismatches = await this.#log.checkTopics(physical, onDifference);
     if (onDifference !== undefined && this.#options.hasOtherAdmins === true) {
       // The old topics still hold records, but nothing is written to them, so only their limits matter.
       await this.#log.checkTopics(map.pastSettings(topics), (difference) => {
@@ -404,15 +403,17 @@ export class RepartitionedLog implements Log {
     return this.#log.close();
   }
 
-  /** Loads the layout once. Returns `undefined` if the log stores none. */
-  #loadMap(): Promise<LayoutMap | undefined> {
-    const { layout: given } = this.#options;
-    this.#map ??= (given === undefined ? readLayout(this.#log, this.#layoutTopic) : Promise.resolve(given)).then(
-      (layout) => {
-        if (layout === undefined) return undefined;
-        this.#layout = layout;
-        this.#onLayout?.(layout);
-        return new LayoutMap(layout, this.#options.prefix);
+  /**
+   * Loads the layout once. Returns `undefined` while there is no log, so that the driver reports the missing topic.
+   *
+   * @param topics the topics of the call, which must not exist without a layout
+   */
+  #loadMap(topics: readonly string[]): Promise<LayoutMap | undefined> {
+    // Concurrent calls share one look-up, and so keep their order.
+    this.#map ??= this.#readMap(topics).then(
+      (map) => {
+        if (map === undefined) this.#map = undefined;
+        return map;
       },
       (error: unknown) => {
         this.#map = undefined;
@@ -422,30 +423,20 @@ export class RepartitionedLog implements Log {
     return this.#map;
   }
 
-  /** Returns the stored layout, or else the one that the topics imply. Returns `undefined` while there are no topics. */
-  async #mapInUse(): Promise<LayoutMap | undefined> {
-    const stored = await this.#loadMap();
-    if (stored !== undefined) return stored;
-    const { prefix, partitions } = this.#options;
-    let implied: LayoutMap | undefined;
-    try {
-      this.#impliedMap ??= impliedLayout(this.#log, prefix, partitions).then(
-        (layout) => layout && new LayoutMap(layout, this.#options.prefix),
-      );
-      implied = await this.#impliedMap;
-      return implied;
-    } finally {
-      if (implied === undefined) this.#impliedMap = undefined;
-    }
+  async #readMap(topics: readonly string[]): Promise<LayoutMap | undefined> {
+    const { layout: given, prefix } = this.#options;
+    const layout = given ?? (await requireLayout(this.#log, prefix, [...new Set(topics)]));
+    if (layout === undefined) return undefined;
+    this.#layout = layout;
+    this.#onLayout?.(layout);
+    return new LayoutMap(layout, prefix);
   }
 
-  /**
-   * Returns the layout if it changes the name or the offsets of one of the topics. Topics that no layout affects do not
-   * wait for it.
-   */
+  /** Returns the layout if it changes the name or the offsets of one of the topics. */
   async #mapFor(topics: readonly string[]): Promise<LayoutMap | undefined> {
-    const map = topics.some((topic) => this.#topics.has(topic)) ? await this.#loadMap() : undefined;
-    return map?.layout.version === 0 && map.layout.starts === undefined ? undefined : map;
+    const map = await this.#loadMap(topics);
+    const isPlain = map?.layout.version === 0 && map.layout.starts === undefined;
+    return isPlain || !topics.some((topic) => this.#topics.has(topic)) ? undefined : map;
   }
 
   /** Returns the segments that a partition can read under its topic's inheritance rule. */

@@ -1,9 +1,15 @@
 import { expect, test } from '@jest/globals';
 
 import type { LogLayout, LogRecord, ReadRequest, RecordBatch } from '../../src/index.ts';
-import { layoutRecord, waitForOtherLayout } from '../../src/repartition/layout.ts';
+import { layoutRecord, waitForOtherLayout } from '../../src/repartition/stored-layout.ts';
 
-const layoutOf = (version: number): LogLayout => ({ version, partitions: 2 ** version, past: [] });
+const layoutOf = (version: number): LogLayout => ({
+  version,
+  partitions: 2 ** version,
+  past: [],
+  spread: [],
+  fixedPartitions: {},
+});
 
 /** A `layout` topic that returns one record per batch, as separate Kafka segments do, and then blocks. */
 function layoutsOf(versions: readonly number[]) {

@@ -1,10 +1,11 @@
 import { expect, test } from '@jest/globals';
 
 import { MemoryLog, MemoryLogStorage } from '../../fake/index.ts';
-import { layoutRecord, type LogLayout, readLayout } from '../../src/repartition/layout.ts';
+import type { LogLayout } from '../../src/repartition/layout.ts';
+import { layoutRecord, readLayout } from '../../src/repartition/stored-layout.ts';
 import { readLastRestore, restoreRecord } from '../../src/repartition/restores.ts';
 
-const LAYOUT: LogLayout = { version: 0, partitions: 2, past: [], spread: [] };
+const LAYOUT: LogLayout = { version: 0, partitions: 2, past: [], spread: [], fixedPartitions: {} };
 
 test.each([undefined, LAYOUT])(
   'a restore leaves the layout %j as it is, and is known until that changes',

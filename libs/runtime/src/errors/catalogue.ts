@@ -96,6 +96,10 @@ export const ERROR_CATALOGUE = {
     remedy:
       'Bring back the consumer that "tandem doctor" names, free disk space, or lower the rate. Senders retry automatically.',
   }),
+  TANDEM_LOG_FORMAT: entry('config', false, {
+    meaning: 'The log has another format than the one that this version reads.',
+    remedy: 'Migrate an earlier format with "tandem migrate". A later one needs a later version of Tandem.',
+  }),
   TANDEM_LOG_MISCONFIGURED: entry('config', false, {
     meaning: 'A setting of the log is incompatible with Tandem.',
     remedy: 'Change the setting named in the message.',

@@ -46,7 +46,8 @@ export async function checkLog(located: Located, timeoutMs: number): Promise<rea
     const disk = driver === 'embedded' ? (await examineDisk(config, timeoutMs)).findings : [];
     const finding = logFinding(config, error);
     // That this command cannot read the folder, or not in time, says nothing about the services.
-    const isUnfit = error instanceof LogError && error.reason === 'misconfigured';
+    const isUnfit =
+      error instanceof LogError && ['misconfigured', 'earlier-format', 'later-format'].includes(error.reason);
     if (driver === 'embedded' && !isUnfit && disk.every(({ health }) => health !== 'failing')) {
       const problem = `The log cannot be read from here: ${describeError(error)}.`;
       return withoutLog({ unknown: { problem, remedy: CHECK_ACCESS } });

@@ -8,7 +8,7 @@ import { warnAboutNetworkFileSystem } from '@tandem/admin/log/network-file-syste
 import type { Finding } from '@tandem/api/common';
 import { formatBytes } from '@tandem/api/format';
 import type { Facts, Store } from '@tandem/api/system';
-import { type Log, RepartitionedLog } from '@tandem/log';
+import { type Log, LogError, RepartitionedLog } from '@tandem/log';
 import type { KafkaLog } from '@tandem/log/kafka';
 import { describeError } from '@tandem/runtime/errors';
 
@@ -53,6 +53,10 @@ export async function examineLog(installation: WithTopics, log: Log, timeoutMs: 
 type Examined = Omit<Store, 'title'>;
 
 export function logFinding({ stream }: DoctorConfig, error: unknown): Finding {
+  if (error instanceof LogError && error.code === 'TANDEM_LOG_FORMAT') {
+    const remedy = `Follow this: ${error.message}.`;
+    return { health: 'failing', problem: 'The log has another format than this version reads.', remedy };
+  }
   const remedy =
     stream.driver === 'kafka'
       ? 'Check that the brokers run, and stream.kafka: its brokers, TLS, credentials and their ACLs.'

@@ -55,6 +55,9 @@ class Scene {
   constructor() {
     this.#createTopics();
     this.storage.create({ name: 'layout', partitions: 1, policy: 'compact', maxRecordBytes: 1 << 20 });
+    this.storage.append([
+      layoutRecord('layout', { version: 0, partitions: 3, past: [], spread: [], fixedPartitions: {} }),
+    ]);
     this.store.delayMs = () => 20;
   }
 
@@ -98,7 +101,7 @@ class Scene {
     const ends = [0, 1, 2].map((partition) => this.storage.partition('deduped', partition).end);
     for (const partition of ends.keys()) this.storage.group('forward.vm').positions.set(`deduped/${partition}`, 0);
     const past = [{ version: 0, partitions: 3, ends: { deduped: ends } }];
-    this.storage.append([layoutRecord('layout', { version: 1, partitions: 3, past })]);
+    this.storage.append([layoutRecord('layout', { version: 1, partitions: 3, past, spread: [], fixedPartitions: {} })]);
     this.#suffix = '.v1';
     this.#createTopics();
     return this;

@@ -11,11 +11,12 @@ export async function latestRecords(
   { log, topic: nameOf, signal }: MigrationContext,
   id: TopicId,
   partition: number,
+  from = 0,
 ): Promise<readonly LogRecord[]> {
   const topic = nameOf(id);
   const latest = new Map<string, LogRecord>();
   const { start } = await log.bounds(topic, partition);
-  await readToBarrier(log, { topic, partition, signal }, start, (record) => {
+  await readToBarrier(log, { topic, partition, signal }, Math.max(start, from), (record) => {
     const key = Buffer.from(record.key ?? []).toString('latin1');
     latest.delete(key);
     if (record.value !== null) latest.set(key, record);

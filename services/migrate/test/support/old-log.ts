@@ -52,7 +52,7 @@ export async function oldLog(keys: Partial<MigrationConfig> = {}, now?: () => nu
   const topics = topicSettings({ prefix: PREFIX, partitions, hasRuleSets: true });
   // `MemoryLog` compacts at once, but a real log keeps superseded records for hours.
   await driver.createTopics(topics.map((topic) => ({ ...topic, policy: 'delete' })));
-  const layout: LogLayout = { version: 0, partitions, past: [], spread };
+  const layout: LogLayout = { version: 0, partitions, past: [], spread, fixedPartitions: {} };
   const reports: string[] = [];
   const { signal } = new AbortController();
   const context = contextOf({ driver, config, signal, report: (text) => reports.push(text) }, layout);

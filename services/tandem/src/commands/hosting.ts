@@ -55,6 +55,11 @@ function hostOf(argv: readonly string[]): TandemHost {
       };
       return { config, logger, open, openKafka: () => openKafka(config, logger) };
     },
+    async toMigrate() {
+      const { config } = loadConfig(argv);
+      const { installationToMigrate } = await import('../process/migration/installation.ts');
+      return installationToMigrate(config, createLogger({ level: 'info', format: config.log.format }));
+    },
     installation: () => installationOf(load()),
     inspect: () => inspectInstallation(argv),
     startPipeline: async (config, logger) => (await import('./demo-pipeline.ts')).startPipeline(config, logger),

@@ -4,7 +4,7 @@ import type { AlertsCommandLine } from '@tandem/alerts/flags';
 import { ALERTS_TOPICS, alertsReloadRoute, createAlertsParts, optionsFromFlags } from '@tandem/alerts/start';
 import { topicName, type TopicSettings, topicSettings } from '@tandem/log';
 import { formatAddress } from '@tandem/runtime/config/address';
-import type { Route } from '@tandem/runtime/server';
+import type { Route, ServerOptions } from '@tandem/runtime/server';
 import { NO_LOGGER, type RootLogger } from '@tandem/runtime/telemetry';
 import { topicOptions } from '@tandem/topics/setup';
 
@@ -32,6 +32,7 @@ export async function composeAlertsProcess(
   { config, drops, source: configFile }: LoadedAlertsTandem,
   logger: RootLogger,
   consoleRoutes: (context: AlertsContext, site: ConsoleSite) => readonly Route[],
+  migrateOwnLog: (site: Pick<ServerOptions, 'listenAddress' | 'routePrefix' | 'security'>) => Promise<void>,
 ): Promise<TandemProcess> {
   const { values: flags } = commandLine;
   const { web, ingest } = config;
@@ -75,7 +76,8 @@ export async function composeAlertsProcess(
     logger,
   );
   const ofKafka = clientSecretFiles({ stream: config.stream });
-  const options = { ...processBasics(logger), config, services: ['alerts'], routePrefix, listening };
+  const migrate = (): Promise<void> => migrateOwnLog({ listenAddress, routePrefix, security });
+  const options = { ...processBasics(logger), config, services: ['alerts'], routePrefix, listening, migrate };
   const { version } = options;
   return assembleProcess(options, async ({ log, health: { readiness }, stopping }) => {
     const lastGood = new LastGood<string>('alerts', alerts.storagePath, alerts.file);
@@ -119,6 +121,7 @@ export async function composeAlertsProcess(
 function alertsTopicSettings(config: LogConfig): readonly TopicSettings[] {
   const options = topicOptions(config);
   const names = new Set(ALERTS_TOPICS.map((id) => topicName(options.prefix, id)));
-  if (config.stream.driver === 'embedded') names.add(topicName(options.prefix, 'instances'));
+  if (config.stream.driver === 'embedded')
+    for (const id of ['instances', 'layout'] as const) names.add(topicName(options.prefix, id));
   return topicSettings(options).filter(({ name }) => names.has(name));
 }

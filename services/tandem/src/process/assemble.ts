@@ -15,6 +15,7 @@ import { createMetrics, type Metrics, type RootLogger } from '@tandem/runtime/te
 
 import type { TandemConfig } from '../setup/config/schema.ts';
 import { instancesTopicOf, type LogConfig, openLog } from '../setup/log/drivers.ts';
+import { earlierFormatRefusal } from '../setup/log/format.ts';
 import { LogHealth } from '../setup/log/health.ts';
 import { behindGate, streamGate, type StreamGateOptions } from '../setup/log/stream-gate.ts';
 import { topicWatch } from '../setup/log/topic-watch.ts';
@@ -50,6 +51,8 @@ interface AssemblyOptions extends ProcessBasics {
   readonly onLayout?: (layout: LogLayout) => void;
   /** By default nothing is freed early, and a log that is full of samples still takes this process' records. */
   readonly needs?: Needs;
+  /** Migrates an embedded log of an earlier format. Without it, the process refuses such a log. */
+  readonly migrate?: (() => Promise<void>) | undefined;
 }
 
 /** What every process has before its services are built. */
@@ -107,6 +110,9 @@ export async function assembleProcess(
   const { config, logger, metrics, onLayout, needs = () => undefined } = options;
   const health = new LogHealth(metrics);
   closeToOthers(config.storage.path, logger.child({ component: 'process' }));
+  const refusal = await earlierFormatRefusal(config);
+  if (refusal !== undefined && options.migrate === undefined) throw refusal;
+  if (refusal !== undefined) await options.migrate?.();
   const log = await openLog(config, logger.child({ component: 'log' }), defined({ onLayout, health, needs }));
   try {
     return await assembleOn(log, health, options, build);

@@ -31,7 +31,7 @@ export async function applySettings(flags: Arguments<typeof APPLY>, host: Topics
   try {
     const log = withActiveLayout(driver, config);
     const topics = topicSettings(topicOptions(config));
-    const { changes, unfit } = await planChanges(log, config.stream.kafka.topic_prefix, topics);
+    const { changes, unfit } = await planChanges(log, topics);
     const losses = await lossesBy(changes, log, config, topics);
     for (const loss of losses) console.log(describeLoss(loss));
     let isComplete = unfit.length === 0;

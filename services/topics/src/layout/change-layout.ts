@@ -14,7 +14,7 @@ import {
 
 import { snapshotEndOffsets } from '../lag/consumer-lag.ts';
 import { withActiveLayout } from '../setup/active-layout.ts';
-import { actualSpread, keysOf, movedClusters } from './carry-shards.ts';
+import { keysOf, movedClusters } from './carry-shards.ts';
 import { carryUnpaired, movedUnpairedKeys } from './carry-unpaired.ts';
 import { waitUntilDrained } from './drain.ts';
 import { isLayoutLost, withLayoutLock } from './layout-lock.ts';
@@ -149,8 +149,8 @@ async function drainedLayout(
   for (;;) {
     const ends = await waitUntilDrained(options);
     const next = await retryWhileUnavailable(signal, async () => {
-      const spread = options.spread ?? current.spread ?? (await actualSpread(view, config));
-      const moved = await movedClusters(view, prefix, current.spread ?? [], spread);
+      const spread = options.spread ?? current.spread;
+      const moved = await movedClusters(view, prefix, current.spread, spread);
       const mayMove = isByCluster && (options.spread !== undefined || !wasByCluster);
       const unpaired = mayMove ? await movedUnpairedKeys({ ...options, from: view, spread }, wasByCluster) : [];
       const past: PastLayout = {
@@ -159,17 +159,14 @@ async function drainedLayout(
         ends: await physicalEnds(options, current),
         moved: [...moved.flatMap((move) => keysOf(move, move.before)), ...unpaired].map(keyText),
       };
-      const version = await unusedVersion(options, current.version + 1);
+      const version = await unusedVersion(options, current);
       const layout: LogLayout = {
+        ...current,
         version,
         partitions,
         past: [...current.past, past],
         spread,
-        starts: current.starts,
-        isLean: current.isLean,
         ...(isByCluster && { isByCluster }),
-        ...(current.isLoopbackByDefault && { isLoopbackByDefault: true }),
-        mergePartitions: current.mergePartitions,
       };
       await log.createTopics(physicalTopics(config, layout));
       return { layout, spread, moved, unpaired };
@@ -202,9 +199,9 @@ async function physicalEnds({ log, config }: GrowOptions, layout: LogLayout): Pr
 }
 
 /** Skips versions whose topics were left behind by an earlier attempt. */
-async function unusedVersion({ log, config }: GrowOptions, from: number): Promise<number> {
-  for (let version = from; ; version++) {
-    const topics = physicalTopics(config, { version, partitions: 1, past: [] });
+async function unusedVersion({ log, config }: GrowOptions, current: LogLayout): Promise<number> {
+  for (let version = current.version + 1; ; version++) {
+    const topics = physicalTopics(config, { ...current, version });
     const mismatches = await log.checkTopics(topics);
     if (mismatches.filter(({ actual }) => actual === 'missing').length === topics.length) return version;
   }

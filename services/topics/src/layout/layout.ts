@@ -2,15 +2,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 import { sweepCommand } from '@tandem/dedup';
 import {
-  impliedLayout,
   LayoutMap,
   type Log,
   LogError,
   type LogLayout,
   physicalTopicName,
-  readLayout,
   type RepartitionedTopic,
   repartitionedTopicsByName,
+  requireLayout,
   topicName,
   type TopicSettings,
   topicSettings,
@@ -40,8 +39,7 @@ export interface LayoutOptions {
 /** Reads the active layout. @throws {LogError} `unknown-topic` if the topics do not exist */
 export async function currentLayout(log: Log, { stream }: Pick<LogKeys, 'stream'>): Promise<LogLayout> {
   const prefix = stream.kafka.topic_prefix;
-  const stored = await readLayout(log, topicName(prefix, 'layout'));
-  const layout = stored ?? (await impliedLayout(log, prefix, stream.partitions));
+  const layout = await requireLayout(log, prefix);
   if (layout === undefined) throw new LogError('unknown-topic', `there is no topic "${topicName(prefix, 'samples')}"`);
   return layout;
 }

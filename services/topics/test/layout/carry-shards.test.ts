@@ -1,8 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { expect, test } from '@jest/globals';
-import { type LogRecord, type OutgoingRecord, partitionOf, topicSettings } from '@tandem/log';
-import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { type LogRecord, type OutgoingRecord, partitionOf } from '@tandem/log';
 import { clusterOutput } from '@tandem/pairs/test/ha-log';
 import {
   clusterKey,
@@ -19,7 +18,7 @@ import { compress, decode, decompress, encode, split } from '@tandem/remote-writ
 import { growPartitions } from '../../src/layout/change-layout.ts';
 import { movedElection } from '../../src/layout/populate-layout.ts';
 import { withActiveLayout } from '../../src/setup/active-layout.ts';
-import { configOf, PREFIX, readAll, topic } from './layout-fixture.ts';
+import { configOf, newLog, readAll, topic } from './layout-fixture.ts';
 
 const NAME = { tenant: 'anonymous', cluster: 'prod' };
 const KEY = clusterKey(NAME.tenant, NAME.cluster);
@@ -87,8 +86,7 @@ function seriesIn({ value }: LogRecord): readonly string[] {
 
 test('spreading a cluster copies its recent samples to the shards without forwarding them again', async () => {
   const config = configOf({ prod: 4 });
-  const log = new MemoryLog(new MemoryLogStorage());
-  await log.createTopics(topicSettings({ prefix: PREFIX, partitions: PARTITIONS }));
+  const log = await newLog(PARTITIONS);
   await log.append([...recordsOf(Date.now()), clusterOutput(NAME, partitionOf(KEY, PARTITIONS))]);
   await readAll(log, 'tandem.dedup', [topic('samples')]);
   const signal = new AbortController().signal;
@@ -117,8 +115,7 @@ test('spreading a cluster copies its recent samples to the shards without forwar
 
 test('a cluster that was spread by series has each target in one shard afterwards, scrape after scrape', async () => {
   const config = configOf({ prod: 4 });
-  const log = new MemoryLog(new MemoryLogStorage());
-  await log.createTopics(topicSettings({ prefix: PREFIX, partitions: PARTITIONS }));
+  const log = await newLog(PARTITIONS, [{ ...NAME, shards: 4, by: 'series' }]);
   await log.append([clusterOutput({ ...NAME, shards: 4 }, partitionOf(KEY, PARTITIONS))]);
   for (const timestampMs of [1000, 2000, 3000]) {
     await log.append(bySeries(timestampMs));
@@ -143,8 +140,7 @@ test('a cluster that was spread by series has each target in one shard afterward
 
 test('only a target that was not drained still sees a moved cluster’s old output', async () => {
   const config = configOf({ prod: 4 });
-  const log = new MemoryLog(new MemoryLogStorage());
-  await log.createTopics(topicSettings({ prefix: PREFIX, partitions: PARTITIONS }));
+  const log = await newLog(PARTITIONS);
   const partition = partitionOf(KEY, PARTITIONS);
   await log.append([...recordsOf(Date.now()), clusterOutput(NAME, partition)]);
   await readAll(log, 'tandem.forward.store', [topic('deduped')]);

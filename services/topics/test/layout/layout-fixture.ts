@@ -41,10 +41,11 @@ export const CONFIG: TopicsConfig = {
   forward: { targets: [{ name: 'store', aggregate: [], aggregate_interval: 30_000 }] },
 };
 
-/** Creates a raw log whose topics have two partitions. */
-export async function newLog(): Promise<MemoryLog> {
+/** Creates a log, by default with two partitions and no spread clusters, and returns its driver. */
+export async function newLog(partitions = 2, spread: TopicsConfig['stream']['spread'] = []): Promise<MemoryLog> {
   const log = new MemoryLog(new MemoryLogStorage());
-  await log.createTopics(topicSettings({ prefix: PREFIX, partitions: 2 }));
+  const stream = { ...CONFIG.stream, partitions, spread };
+  await withActiveLayout(log, { stream }).createTopics(topicSettings({ prefix: PREFIX, partitions }));
   return log;
 }
 

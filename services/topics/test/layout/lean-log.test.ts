@@ -24,11 +24,9 @@ test('a new log on Kafka gives its small topics one partition each', async () =>
   expect(await partitionsAfter([])).toBe(106);
 });
 
-test.each([
-  ['a log that lacks a topic', TOPICS.filter(({ name }) => name !== topic('nflog'))],
-  ['a log that has only had silences', TOPICS.filter(({ name }) => name === topic('silences'))],
-])('%s keeps the same number in all', async (_, existing) => {
-  expect(await partitionsAfter(existing)).toBe(176);
+test('small topics that another tool has created keep their partitions', async () => {
+  expect(await partitionsAfter(TOPICS)).toBe(176);
+  expect(await partitionsAfter(TOPICS.filter(({ name }) => name === topic('silences')))).toBe(113);
 });
 
 test('topics that another process creates during a check are found to fit', async () => {

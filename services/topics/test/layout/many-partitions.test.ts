@@ -19,8 +19,7 @@ describe.each(['embedded', 'kafka'] as const)('with 64 partitions and the driver
 
   test.each([
     ['a new log', 8, []],
-    ['the log of an earlier release', 64, TOPICS],
-    ['a log that has lost all but its results', 64, TOPICS.filter(({ name }) => name === topic('rollups'))],
+    ['a log whose topics an admin has created alike', 64, TOPICS],
     [
       'a log whose topics an admin has created as Tandem would',
       8,

@@ -200,7 +200,13 @@ describe('a repartitioned log', () => {
     const read = log.read.bind(log);
     log.read = (request) => read(request.topic === DEDUPED ? { ...request, until: 1 } : request);
     const ends = { deduped: [5, 5] };
-    const layout = { version: 1, partitions: 2, past: [{ version: 0, partitions: 2, ends }] };
+    const layout = {
+      version: 1,
+      partitions: 2,
+      spread: [],
+      fixedPartitions: {},
+      past: [{ version: 0, partitions: 2, ends }],
+    };
     await eachClaim(log, 2, (claim) => claim.commit(1));
     await log.append([layoutRecord(topic('layout'), layout)]);
     const view = withActiveLayout(log, CONFIG);
@@ -232,7 +238,9 @@ describe('a repartitioned log', () => {
     const outdated = view.waitUntilOutdated(new AbortController().signal).then((is) => (isOutdated = is));
     await new Promise(setImmediate);
     expect(isOutdated).toBe(false);
-    await log.append([layoutRecord(topic('layout'), { version: 1, partitions: 4, past: [] })]);
+    await log.append([
+      layoutRecord(topic('layout'), { version: 1, partitions: 4, past: [], spread: [], fixedPartitions: {} }),
+    ]);
     await expect(outdated).resolves.toBe(true);
   });
 });

@@ -18,7 +18,7 @@ test.each<[string, Limits, number]>([
 ])('what a consumer would lose is measured for %s', async (_, limits, expected) => {
   let nowMs = 0;
   const log = new MemoryLog(new MemoryLogStorage(() => nowMs));
-  await log.createTopics(topicSettings({ prefix: PREFIX, partitions: 2 }));
+  await withActiveLayout(log, CONFIG).createTopics(topicSettings({ prefix: PREFIX, partitions: 2 }));
   const record = { topic: CONSUMER.topic, partition: 1, key: null, value: new Uint8Array(10_000) };
   for (; nowMs < 2_000_000; nowMs += 1000) {
     if (nowMs === 1_000_000) await readAll(log, CONSUMER.group, [CONSUMER.topic]);

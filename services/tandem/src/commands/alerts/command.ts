@@ -7,6 +7,7 @@ import { EXIT_CODES, type HostProcess, logProcessWarnings, runUntilSignal } from
 import { createLogger, type RootLogger } from '@tandem/runtime/telemetry';
 
 import { exitSoon } from '../../process/failed-start.ts';
+import type { Site } from '../../process/migration/at-start.ts';
 import { alertsTandemConfig, type LoadedAlertsTandem } from '../../setup/config/alerts-config.ts';
 import { VERSION } from '../../version.ts';
 
@@ -53,7 +54,13 @@ async function run(commandLine: AlertsCommandLine): Promise<number> {
       import('../../console/routes.ts'),
     ]);
     const config = await tandemConfig(commandLine, logger);
-    const { app, reload } = await composeAlertsProcess(commandLine, config, logger, alertsConsoleRoutes);
+    const migrate = async (site: Site): Promise<void> => {
+      const { migrateAtStart } = await import('../../process/migration/at-start.ts');
+      const { configFromText } = await import('../../setup/config/load.ts');
+      const { storage, stream } = config.config;
+      await migrateAtStart({ ...configFromText('{}'), storage, stream }, site, logger, { isAlertsOnly: true });
+    };
+    const { app, reload } = await composeAlertsProcess(commandLine, config, logger, alertsConsoleRoutes, migrate);
     // Changing a flag makes V8 reject Node's cached code, so this comes after the imports.
     setFlagsFromString(HEAP_GROWTH);
     return await runUntilSignal(app, { logger, reload, host: UPSTREAM_EXITS });

@@ -93,6 +93,11 @@ async function runOnce(command: RunCommand, source: ConfigFile, host: Restartabl
     { version: VERSION, services: services.join(','), file, node: process.version, pid: process.pid },
     'starting',
   );
+  const migrate = async (): Promise<void> => {
+    const { migrateAtStart } = await import('../../process/migration/at-start.ts');
+    const security = await securityOf(config, createLogger({ level: 'error', format: config.log.format }));
+    await migrateAtStart(config, { listenAddress: listening.address, security }, logger);
+  };
   const { app, reload } = await composeProcess({
     config,
     services,
@@ -107,6 +112,8 @@ async function runOnce(command: RunCommand, source: ConfigFile, host: Restartabl
       host.restart(app);
     },
     console: command.console,
+    // A single service shares its log with others, and its configuration may leave them out.
+    migrate: command.services.length > 1 ? migrate : undefined,
     onLayoutChange: () => {
       logger.info({}, 'the log layout has changed, restarting');
       host.restart(app);

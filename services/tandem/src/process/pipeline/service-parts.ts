@@ -33,6 +33,8 @@ export interface ProcessOptions extends ProcessBasics {
   readonly onMended?: () => void;
   /** Called when the log's layout changes and the process must be rebuilt. If omitted, the layout is not watched. */
   readonly onLayoutChange?: () => void;
+  /** Migrates an embedded log of an earlier format. Without it, the process refuses such a log. */
+  readonly migrate?: (() => Promise<void>) | undefined;
   /** Builds the console's routes, if the process serves it. They take the place of a service's route with their path. */
   readonly console?: ((context: ProcessContext) => readonly Route[]) | undefined;
 }

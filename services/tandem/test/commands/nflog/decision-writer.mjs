@@ -4,13 +4,15 @@
 import { buildRoutes, GroupTable } from '@tandem/alertmanager';
 import { DecisionLog } from '@tandem/alerts';
 import { openEmbeddedLog } from '@tandem/log/embedded';
-import { topicSettings } from '@tandem/log';
+import { storeFirstLayout, topicSettings } from '@tandem/log';
 import { createMetrics } from '@tandem/runtime/telemetry';
 import { sleep, WALL_CLOCK } from '@tandem/runtime/time';
 
 const [path, writer] = process.argv.slice(2);
 const log = await openEmbeddedLog({ path });
-await log.createTopics(topicSettings({ prefix: 'tandem.', partitions: 4 }));
+const settings = topicSettings({ prefix: 'tandem.', partitions: 4 });
+await storeFirstLayout(log, settings, { prefix: 'tandem.' });
+await log.createTopics(settings);
 
 const metrics = createMetrics({ version: 'test', processMetrics: false });
 const decisions = new DecisionLog({

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { DecisionTopic, type FoundDecisions } from '@tandem/alerts';
-import { type Log, topicSettings } from '@tandem/log';
+import { type Log, type RepartitionedLog, topicSettings } from '@tandem/log';
 import { notificationDecisionRecord } from '@tandem/records';
 import { quietSupervisor } from '@tandem/runtime/lifecycle';
 import { createLogger, createMetrics } from '@tandem/runtime/telemetry';
@@ -164,7 +164,7 @@ describeWithKafka('decisions on Kafka', () => {
   const folder = tempDir('tandem-nflog-kafka');
   const prefix = uniquePrefix('nflog');
   let broker: Kafka;
-  let log: Log;
+  let log: RepartitionedLog;
   const run = (...args: readonly string[]): ReturnType<typeof runTandem> =>
     runTandem([...args, '--config.file=kafka.yaml'], { cwd: folder.path });
 
@@ -175,7 +175,7 @@ describeWithKafka('decisions on Kafka', () => {
     await writeFile(join(folder.path, 'kafka.yaml'), config);
     log = await openLog(configFromText(config), createLogger({ level: 'warn', format: 'logfmt' }));
     // A new log would give the topic a single partition.
-    await log.createTopics(
+    await log.driver.createTopics(
       topicSettings({ prefix, partitions: 2 }).filter(({ name }) => name.endsWith('notifications')),
     );
     await run('topics', 'create');

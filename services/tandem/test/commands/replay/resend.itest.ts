@@ -8,7 +8,7 @@ import {
   type ResendContext,
   retryRejects,
 } from '@tandem/forward/replay';
-import { topicSettings } from '@tandem/log';
+import { storeFirstLayout, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { encodeSamplesHeaders, rejectRecord, type SamplesHeaders } from '@tandem/records';
 import { compress, encode } from '@tandem/remote-write';
@@ -37,7 +37,9 @@ beforeEach(async () => {
   nowMs = T0;
   storage = new MemoryLogStorage(() => nowMs);
   log = new MemoryLog(storage);
-  await log.createTopics(topicSettings({ prefix: PREFIX, partitions: 2 }));
+  const settings = topicSettings({ prefix: PREFIX, partitions: 2 });
+  await storeFirstLayout(log, settings, { prefix: PREFIX });
+  await log.createTopics(settings);
   store = await new Store().start();
   targetKeys = `url: "${store.url}"`;
 });

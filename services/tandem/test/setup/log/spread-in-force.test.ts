@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { spreadFindings } from '@tandem/doctor';
-import { readLayout, topicSettings } from '@tandem/log';
+import { topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { growPartitions } from '@tandem/topics';
 import { followSpread, withActiveLayout } from '@tandem/topics/setup';
-import { newLog, PREFIX, topic } from '@tandem/topics/test/layout/layout-fixture';
+import { newLog, PREFIX } from '@tandem/topics/test/layout/layout-fixture';
 
 import { configFromText } from '../../../src/setup/config/load.ts';
 import type { TandemConfig } from '../../../src/setup/config/schema.ts';
@@ -33,27 +33,15 @@ describe('a new log', () => {
     const outcomes = await withActiveLayout(new MemoryLog(new MemoryLogStorage()), listing()).createTopics(TOPICS);
     expect(outcomes).toEqual(TOPICS.map(({ name }) => ({ topic: name, outcome: 'created' })));
   });
-
-  test('restarts a process that looked for the list before it was stored', async () => {
-    const log = new MemoryLog(new MemoryLogStorage());
-    const early = withActiveLayout(log, listing());
-    await early.checkTopics(TOPICS);
-    await start(log);
-    expect(await early.waitUntilOutdated(QUICKLY.signal)).toBe(true);
-  });
 });
 
-describe('a log that stores no list, like that of an earlier version', () => {
-  test('stays spread by series, also when it grows, and the doctor says so until it is renewed', async () => {
-    const log = await newLog();
+describe('a log that is spread by series', () => {
+  test('stays so, also when it grows, and the doctor says so until it is renewed', async () => {
+    const log = await newLog(2, listing(', by: series').stream.spread);
     const config = listing();
     const { spread } = config.stream;
     expect(await start(log)).toMatchObject([{ by: 'series' }]);
     await growPartitions({ ...QUICKLY, log, config, partitions: 4 });
-    // An earlier version must find the list that it knows.
-    expect((await readLayout(log, topic('layout')))?.spread).toEqual([
-      { tenant: 'anonymous', cluster: 'big', shards: 4 },
-    ]);
     expect(spreadFindings(spread, await start(log))).toMatchObject([{ remedy: expect.stringContaining('renew') }]);
     expect(spreadFindings(listing(', by: series').stream.spread, await start(log))).toEqual([]);
     await growPartitions({ ...QUICKLY, log, config, spread });

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 
-import { MemoryLog, MemoryLogStorage } from '../../fake/index.ts';
-import { impliedLayout } from '../../src/repartition/implied-layout.ts';
-import { topicSettings } from '../../src/topics.ts';
+import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { impliedLayout } from '../../../src/format-8/layout/implied-layout.ts';
+import { topicSettings } from '@tandem/log';
 
 interface Site {
   /** The partition counts of topics. `others` stands for those that are not named. */
