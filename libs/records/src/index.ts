@@ -110,7 +110,6 @@ export {
 } from './headers/samples-headers.ts';
 export {
   barrierRecord,
-  bySeries,
   heartbeatRecord,
   shardId,
   shardKey,

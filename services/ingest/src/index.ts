@@ -5,4 +5,3 @@ export type { Destinations } from './senders/other-writers.ts';
 export type { SampledSender, SampledSeries } from './senders/sampled-sender.ts';
 export { type IngestSettings, type TenantSettings } from './settings.ts';
 export { OTLP_PATHS_OF_STORES, PATHS_OF_STORES } from './write-paths.ts';
-export type { NamedSender } from './senders/named-senders.ts';

@@ -22,7 +22,6 @@ import { type Admission, RateLimiter } from './rate-limiter.ts';
 import { type Refusal, refuse } from './refusal.ts';
 import { ReplicaTurns } from './replica-turns.ts';
 import { DoubtfulNames } from './senders/doubtful-names.ts';
-import { type NamedSender, sendersOf } from './senders/named-senders.ts';
 import { type Destinations, OtherWriters } from './senders/other-writers.ts';
 import { missingLabel, removedLabels, SenderNotes } from './senders/sender-notes.ts';
 import { originOf, SenderSamples } from './senders/sender-samples.ts';
@@ -42,14 +41,10 @@ export interface IntakeOptions {
   readonly encoding?: () => Encoding;
   readonly reader: RecordReader;
   /**
-   * Returns the number of partitions over which unpaired series are hashed. No key tells those apart, so it must stay
+   * Returns the number of partitions over which series without a cluster are hashed. No key tells those apart, so it must stay
    * the same when the log grows. The default is all of `samples`.
    */
   readonly unpairedPartitions?: () => Promise<number>;
-  /** Says whether series without a replica go to their cluster's partition, as they do by default. */
-  readonly isByCluster?: () => boolean;
-  /** Ingest asks this only if they do not. It says whether a sender's series may go to the log now. */
-  readonly admits?: (sender: NamedSender) => Promise<boolean>;
   /** The topic whose last records show a clock that went back while ingest was stopped. The default is `samples`. */
   readonly lastTimesTopic?: string;
   /** Without it, no other Tandem is looked for. */
@@ -200,10 +195,6 @@ export class Intake {
     };
     const planned = planRequest(incoming, withMaxSamples(settings, tenant, decoded.maxSamples));
     if (!planned.ok) return planned;
-    if (settings.isByCluster !== true && settings.partitions > 1 && !(await this.#admitsSenders(tenant, planned))) {
-      const message = 'the cluster has gained or lost its replica label, and its series are being moved: retry later';
-      return refuse(503, 'log-unavailable', message);
-    }
     const { partial } = decoded;
     const whole = partial === undefined ? planned : withDropped(planned, partial, partial.dropped);
     const admission = this.#admit(tenant, whole.summary, receivedAtMs);
@@ -238,11 +229,6 @@ export class Intake {
     const isWhole = planned.partial === undefined && planned.futureSenders === undefined;
     if (isWhole && removed === undefined) this.#senders.observe(origin, incoming, plan.summary);
     return plan;
-  }
-
-  async #admitsSenders(tenant: string, plan: Plan): Promise<boolean> {
-    const { admits } = this.#options;
-    return admits === undefined || (await Promise.all(sendersOf(tenant, plan).map(admits))).every(Boolean);
   }
 
   /** Counts a refusal, and returns the headers that its response has in every protocol. */
@@ -287,8 +273,7 @@ export class Intake {
         this.#arrivals.recall(timesMs, this.#readClocks()),
       );
       await this.#recalling;
-      const isByCluster = this.#options.isByCluster?.() ?? true;
-      this.#planSettings = { ...this.#settings, spread: settings.spread, partitions, unpairedPartitions, isByCluster };
+      this.#planSettings = { ...this.#settings, spread: settings.spread, partitions, unpairedPartitions };
       return this.#planSettings;
     } catch (error) {
       return { error };

@@ -28,9 +28,7 @@ describe.each<Protocol>(['v1', 'v2'])('single agents in %s', (protocol) => {
   ): readonly string[] {
     const textOf = ({ agent, agentNews }: SamplesHeaders): string[] =>
       agent ? [`${agent} ${agentNews ?? ''}`.trim()] : [];
-    return [
-      ...new Set(headersIn(planOf(specs, agents, { isByCluster: true, ...settings })).flatMap(textOf)),
-    ].toSorted();
+    return [...new Set(headersIn(planOf(specs, agents, settings)).flatMap(textOf))].toSorted();
   }
 
   test('keep their records, and every partition learns the span of their request', () => {
@@ -68,13 +66,13 @@ describe.each<Protocol>(['v1', 'v2'])('single agents in %s', (protocol) => {
     expect([said([{ ...UP, replica: 'a' }]), said([UNLABELLED]), said([LOAD, UNLABELLED])]).toEqual([[], [], []]);
   });
 
-  test.each([true, false])('are all names that an up bears (partitions by cluster: %s)', (isByCluster) => {
-    const told = (other: SeriesSpec): readonly string[] => said([UP, other], new Agents(), { isByCluster });
+  test('are all names that an up bears', () => {
+    const told = (other: SeriesSpec): readonly string[] => said([UP, other]);
     expect([told(UNLABELLED), told({ ...UP, cluster: 'other' })]).toEqual([['edge up'], ['edge up', 'other up']]);
   });
 
   test('that share a request each have the span of their own series', () => {
-    const plan = planOf([UP, { ...UP, cluster: 'late', timestampMs: T0 - 9000 }], new Agents(), { isByCluster: true });
+    const plan = planOf([UP, { ...UP, cluster: 'late', timestampMs: T0 - 9000 }], new Agents());
     const spans = headersIn(plan).map(({ agent = '', agentFromMs = 0 }) => `${agent} ${T0 - agentFromMs}`);
     expect(spans.toSorted()).toEqual([...Array<string>(4).fill('edge 0'), ...Array<string>(4).fill('late 9000')]);
   });
@@ -113,7 +111,7 @@ describe.each<Protocol>(['v1', 'v2'])('single agents in %s', (protocol) => {
 
   test('cost a request with many names one record each, and the notes of only 64', () => {
     const many = Array.from({ length: 500 }, (_, at) => ({ ...UP, cluster: `c${at}` }));
-    const plan = planOf(many, new Agents(), { isByCluster: true });
+    const plan = planOf(many, new Agents());
     expect([plan.records.length, plan.unannouncedAgents]).toEqual([500 + 64 * (SETTINGS.partitions - 1), 436]);
     expect(said(many)).toHaveLength(500);
   });

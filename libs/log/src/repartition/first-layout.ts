@@ -65,7 +65,6 @@ export async function storeFirstLayout(
     past: [],
     spread,
     fixedPartitions: Object.fromEntries(fixed),
-    isByCluster: true,
     ...(isLoopbackByDefault && { isLoopbackByDefault }),
   };
   await log.append([layoutRecord(settings.name, first)]);

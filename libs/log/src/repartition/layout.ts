@@ -11,8 +11,6 @@ export interface LogLayout {
   readonly spread: readonly SpreadClusterLayout[];
   /** The partitions in use of the topics that keep their count when the log grows. */
   readonly fixedPartitions: Readonly<Partial<Record<TopicId, number>>>;
-  /** Set if series without a replica go to the partition of their cluster. Otherwise their fingerprint decides. */
-  readonly isByCluster?: true | undefined;
   /** Set on Kafka if no release has used the log that listens on all interfaces without users. */
   readonly isLoopbackByDefault?: true | undefined;
   /**
@@ -33,7 +31,7 @@ export interface SpreadClusterLayout {
   readonly cluster: string;
   readonly shards: number;
   /** What is hashed into the shards. */
-  readonly by?: 'target' | 'series';
+  readonly by: 'target' | 'series';
 }
 
 /** A superseded layout. Its topics are no longer written to. */

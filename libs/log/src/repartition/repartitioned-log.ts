@@ -52,12 +52,10 @@ type InheritanceRule = InheritanceFilter | 'first' | 'none';
 export interface RepartitionedLogOptions extends FirstLayoutOptions {
   /** The underlying driver. */
   readonly log: Log;
-  /** The configured partition count. */
-  readonly partitions: number;
   readonly past: Readonly<Record<RepartitionedTopic, InheritanceRule>>;
   /** Replaces the stored layout. A migration passes the one that it will store at its end. */
   readonly layout?: LogLayout | undefined;
-  /** Called when a stored layout is loaded, before any call that depends on it continues. */
+  /** Called when the layout is loaded, before any call that depends on it continues. */
   readonly onLayout?: (layout: LogLayout) => void;
   readonly observer?: WriteObserver | undefined;
 }
@@ -105,11 +103,6 @@ export class RepartitionedLog implements Log {
   /** The partitions of that layout. */
   get layoutPartitions(): number | undefined {
     return this.#layout?.partitions;
-  }
-
-  /** Whether that layout puts series without a replica into the partition of their cluster. */
-  get isByCluster(): boolean {
-    return this.#layout?.isByCluster === true;
   }
 
   /** The spread clusters of that layout. */

@@ -17,11 +17,6 @@ export function spreadOf(list: readonly SpreadCluster[], tenant: string, cluster
   return list.find((entry) => entry.cluster === cluster && entry.tenant === tenant) ?? { tenant, cluster, shards: 1 };
 }
 
-/** Returns the list as it applies to a log that stores none. Its shards may have been filled by series. */
-export function bySeries<Entry extends SpreadCluster>(list: readonly Entry[]): (Entry & { readonly by: 'series' })[] {
-  return list.map((entry) => ({ ...entry, by: 'series' }));
-}
-
 /** Returns a cluster's shard count, which is 1 if it is not spread. */
 export type ShardsOf = (tenant: string, cluster: string) => number;
 

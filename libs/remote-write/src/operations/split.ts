@@ -30,10 +30,8 @@ export interface NamedPair {
 }
 
 export interface SplitOptions extends HaLabels {
-  /** Series that lack cluster or replica are grouped by their fingerprint modulo this. */
+  /** Series without a cluster are grouped by their fingerprint modulo this. */
   readonly partitions: number;
-  /** Whether series that lack only the replica are grouped by cluster and shard instead. */
-  readonly isByCluster?: boolean;
   /** Says how a cluster is spread. By default none is. */
   readonly shardingOf?: (cluster: string) => Sharding;
   readonly named?: NamedPair;
@@ -51,9 +49,9 @@ export type GroupKey =
       /** Set only for a spread cluster. */
       readonly shard?: number;
     }
-  /** Series that lack only the replica, with `isByCluster`. */
+  /** Series that lack only the replica. */
   | { readonly kind: 'single'; readonly cluster: string; readonly shard?: number }
-  /** All other series that lack the cluster or the replica. */
+  /** Series that lack the cluster. */
   | { readonly kind: 'series'; readonly partition: number }
   /** The metadata records of a 1.0 request, which belong to no series. */
   | { readonly kind: 'metadata' };
@@ -119,7 +117,6 @@ interface CachedPair extends Sharding {
 class Grouping {
   readonly #walker: Walker;
   readonly #partitions: number;
-  readonly #isByCluster: boolean;
   readonly #maxGroups: number;
   readonly #shardingOf: (cluster: string) => Sharding;
   readonly #readTargets: () => readonly number[];
@@ -138,7 +135,6 @@ class Grouping {
   constructor(walker: Walker, options: SplitOptions, readTargets: () => readonly number[]) {
     this.#walker = walker;
     this.#partitions = options.partitions;
-    this.#isByCluster = options.isByCluster === true;
     this.#maxGroups = options.maxGroups ?? DEFAULT_MAX_GROUPS;
     this.#shardingOf = options.shardingOf ?? (() => ({ shards: 1 }));
     this.#readTargets = readTargets;
@@ -181,7 +177,6 @@ class Grouping {
       this.#site.read();
       if (clusterFrom === clusterTo && this.#site.from === this.#site.to) return undefined;
     }
-    if (this.#replica === undefined && replicaFrom === replicaTo && !this.#isByCluster) return undefined;
     if (this.#cachedPair !== undefined && this.#belongsTo(this.#cachedPair)) return this.#cachedPair;
     const cluster = this.#cluster ?? cursor.data.slice(clusterFrom, clusterTo);
     const replica = this.#replica ?? cursor.data.slice(replicaFrom, replicaTo);

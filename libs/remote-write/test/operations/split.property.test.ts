@@ -16,6 +16,7 @@ function keyOf(series: SeriesModel): GroupKey {
   const cluster = labelOf(series, 'cluster');
   const replica = labelOf(series, '__replica__');
   if (cluster !== undefined && replica !== undefined) return { kind: 'pair', cluster, replica };
+  if (cluster !== undefined) return { kind: 'single', cluster };
   const labels = series.labels.map(([name, value]) => ({ name, value }));
   return { kind: 'series', partition: (fingerprintOf(labels, '__replica__').low >>> 0) % PARTITIONS };
 }

@@ -16,7 +16,7 @@ import { type Check, checkOf, type Outcome, outcomeOfStore, runCheck } from './c
 import { checkContents, CHECKS } from './contents.ts';
 import { leftoverFindings } from './leftover-log.ts';
 import { type Located, outOfSight } from './locate.ts';
-import { scatteredAgentFindings, spreadFindings } from './spread.ts';
+import { spreadFindings } from './spread.ts';
 
 const CHECK_ACCESS = 'Run doctor with the services’ version and as their user. If the log is large, raise --timeout.';
 const OLDER_FORMAT: Finding = {
@@ -57,13 +57,8 @@ export async function checkLog(located: Located, timeoutMs: number): Promise<rea
   const { log } = open;
   const examined = await examineLog(installation, log, timeoutMs);
   const driver = embeddedDriverOf(log);
-  // The check of the pairs reports it if their topic cannot be read.
-  const scattered = examined.isReadable
-    ? await within(timeoutMs, () => scatteredAgentFindings(log, config.stream.kafka.topic_prefix)).catch(() => [])
-    : [];
   const findings = [
     ...examined.findings,
-    ...scattered,
     ...spreadFindings(config.stream.spread, open.config.stream.spread),
     ...(examined.isReadable ? await within(timeoutMs, () => leftoverFindings(open)).catch(() => []) : []),
     ...(driver?.isCopy === true ? [OLDER_FORMAT] : []),

@@ -120,7 +120,7 @@ class Scene {
       id: target.name,
       sender: this.store,
       supervisor: quietSupervisor(),
-      log: new RepartitionedLog({ log, prefix: '', partitions: 1, past: INHERITED }),
+      log: new RepartitionedLog({ log, prefix: '', past: INHERITED }),
       groupPrefix: '',
       settings: {
         targets: [],

@@ -41,10 +41,8 @@ import { isUnpaired, UnpairedSeries } from './unpaired-series.ts';
 export interface PlanSettings extends IngestSettings {
   /** Partition count of `samples`. */
   readonly partitions: number;
-  /** Number of leading partitions that receive unpaired series. Defaults to all. */
+  /** Number of leading partitions that receive series without a cluster. Defaults to all. */
   readonly unpairedPartitions?: number;
-  /** Whether series without a replica go to their cluster's partition. */
-  readonly isByCluster?: boolean;
 }
 
 /** Describes one planned record. */
@@ -175,10 +173,9 @@ function planSplit(
   settings: PlanSettings,
 ): Plan | Refusal {
   const { protocol, tenant, labels, named } = request;
-  const { spread, partitions, unpairedPartitions = partitions, isByCluster = false } = settings;
+  const { spread, partitions, unpairedPartitions = partitions } = settings;
   const shardingOf = (cluster: string): Sharding => spreadOf(spread, tenant, cluster);
-  const layout = { partitions: unpairedPartitions, isByCluster };
-  const options = { ...labels, ...layout, named, shardingOf };
+  const options = { ...labels, partitions: unpairedPartitions, named, shardingOf };
   const mayBeRecognised = summary.hasWatchedLabel === true && named.replica === undefined && recognisesOperator(labels);
   const result = mayBeRecognised
     ? splitWithRecognised(protocol, data, options)
@@ -187,7 +184,7 @@ function planSplit(
   const records: OutgoingRecord[] = [];
   const parts: Part[] = [];
   if (result.groups.some(({ key }) => isTooLong(key))) return refuseTooLong();
-  const divided = { summary, groups: withAllDownTargets(result.groups), layout };
+  const divided = { summary, groups: withAllDownTargets(result.groups) };
   const unpaired = new UnpairedSeries(request, result.rest, divided, settings.roleOf);
   const agents = request.agents?.find(tenant, unpaired.names) ?? new Map<string, never>();
   const groups = unpaired.groupsWith(agents).map(({ group, agent }) => {

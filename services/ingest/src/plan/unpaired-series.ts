@@ -1,12 +1,9 @@
 import type { RoleOf } from '@tandem/prometheus/series';
-import { type Group, type GroupKey, split, type Summary, targetRuns, unpairedSeries } from '@tandem/remote-write';
+import { type Group, type GroupKey, type Summary, targetRuns, unpairedSeries } from '@tandem/remote-write';
 
 import type { Agent, AgentsByName, UnpairedName } from '../agents.ts';
 import type { RecognisedGroup } from './operator-pairs.ts';
 import type { IncomingRequest } from './request.ts';
-
-/** Without `isByCluster`, each name of a request can cost a record in every partition. */
-const MAX_SCATTERED = 64;
 
 export function isUnpaired({ kind }: GroupKey): boolean {
   return kind === 'single' || kind === 'series';
@@ -16,8 +13,6 @@ export function isUnpaired({ kind }: GroupKey): boolean {
 export interface DividedRequest {
   readonly summary: Summary;
   readonly groups: readonly RecognisedGroup[];
-  /** The partitions that get unpaired series, and whether their cluster selects one. */
-  readonly layout: { readonly partitions: number; readonly isByCluster: boolean };
 }
 
 /** A group, and the agent for which all its series count. */
@@ -41,32 +36,12 @@ export class UnpairedSeries {
     this.names = this.#listNames(roleOf);
   }
 
-  /**
-   * Returns all groups of the request. Rules can hold an agent's alerts only if they know its series, so groups that
-   * have those of several agents are divided further.
-   */
+  /** Returns all groups of the request. Rules can hold an agent's alerts only if they know its series. */
   groupsWith(agents: AgentsByName): readonly AgentGroup[] {
-    const { groups, layout } = this.#divided;
-    const each = (agentOf: (name: string) => Agent | undefined): readonly AgentGroup[] =>
-      groups.map((group) => ({ group, agent: isUnpaired(group.key) ? agentOf(nameOf(group)) : undefined }));
-    if (layout.isByCluster) return each((name) => agents.get(name));
-    const [first, ...others] = this.names.map(({ cluster }) => agents.get(cluster));
-    if (others.every((agent) => agent === first)) return each(() => first);
-    const scattered = this.names.length > MAX_SCATTERED ? undefined : this.#scatter(agents);
-    if (scattered === undefined) return each(() => undefined);
-    return [...each(() => undefined).filter(({ group }) => !isUnpaired(group.key) || group.isRecognised), ...scattered];
-  }
-
-  /** Makes a group for each name and partition, unless the request is too large to be divided again. */
-  #scatter(agents: AgentsByName): readonly AgentGroup[] | undefined {
-    const { protocol, labels } = this.#request;
-    const scattered: AgentGroup[] = [];
-    for (const named of [...this.#groupsByName().values()].flat()) {
-      const result = split(protocol, named.body, { ...labels, ...this.#divided.layout });
-      if (!result.ok) return undefined;
-      for (const group of result.groups) scattered.push({ group, agent: agents.get(nameOf(named)) });
-    }
-    return scattered.length === 0 ? undefined : scattered;
+    return this.#divided.groups.map((group) => ({
+      group,
+      agent: isUnpaired(group.key) ? agents.get(nameOf(group)) : undefined,
+    }));
   }
 
   #listNames(roleOf: RoleOf): readonly UnpairedName[] {
@@ -92,20 +67,12 @@ export class UnpairedSeries {
     });
   }
 
-  /** In a layout without `isByCluster`, this takes another pass over the request. */
   #groupsByName(): ReadonlyMap<string, readonly Group[]> {
-    if (this.#byName !== undefined) return this.#byName;
-    const { protocol, labels, named } = this.#request;
-    const { groups, layout } = this.#divided;
-    const result = layout.isByCluster
-      ? { ok: true, groups }
-      : split(protocol, this.#data, { ...labels, ...layout, named, isByCluster: true });
-    const unpaired = result.ok ? result.groups.filter(({ key }) => isUnpaired(key)) : [];
-    return (this.#byName = Map.groupBy(unpaired, nameOf));
+    const unpaired = (): readonly Group[] => this.#divided.groups.filter(({ key }) => isUnpaired(key));
+    return (this.#byName ??= Map.groupBy(unpaired(), nameOf));
   }
 }
 
-/** Returns the name of a group that was divided by cluster. */
 function nameOf({ key }: Group): string {
   return key.kind === 'single' ? key.cluster : '';
 }

@@ -20,7 +20,7 @@ function from(cluster: string | undefined, more: SeriesSpec['labels'] = {}, name
 describe.each(['v1', 'v2'] as const)('the labels of the Prometheus Operator in %s', (protocol: Protocol) => {
   function planOf(specs: readonly SeriesSpec[], more: Partial<IncomingRequest> = {}): Plan {
     const request = { protocol, ...SENDER, body: body(specs, protocol), receivedAtMs: T0, ...more };
-    const plan = planRequest(request, { ...SETTINGS, isByCluster: true });
+    const plan = planRequest(request, SETTINGS);
     if (!plan.ok) throw new Error(plan.message);
     return plan;
   }

@@ -9,7 +9,7 @@ import type { MigrationConfig } from '../step/step.ts';
 import { type LogState, migrate, type MigrateOptions } from './migrate.ts';
 
 /** What a migration needs of the program around it. */
-export interface Installation {
+export interface Installation extends Pick<MigrateOptions, 'deliver' | 'unsealedMs'> {
   readonly config: MigrationConfig;
   readonly logger: Logger;
   readonly openKafka: () => Promise<KafkaLog>;
@@ -21,9 +21,9 @@ type RunOptions = Pick<MigrateOptions, 'report' | 'signal' | 'waitMs' | 'isAlert
 
 /** Migrates the configured log, and returns the state that it had. */
 export async function migrateInstallation(installation: Installation, options: RunOptions): Promise<LogState> {
-  const { config, logger, needs } = installation;
+  const { config, logger, needs, deliver, unsealedMs } = installation;
   const run = (driver: Log, consumers: MigrateOptions['consumers']): Promise<LogState> =>
-    migrate({ ...options, driver, config, consumers }).finally(() => driver.close());
+    migrate({ ...options, driver, config, consumers, deliver, unsealedMs }).finally(() => driver.close());
   const prefix = config.stream.kafka.topic_prefix;
   if (config.stream.driver === 'kafka') {
     const kafka = await installation.openKafka();

@@ -16,6 +16,7 @@ import {
 import { isLayoutLost, withLayoutLock } from '@tandem/topics';
 import { topicOptions } from '@tandem/topics/setup';
 
+import { gather, type GatherOptions, hasScatteredSenders } from '../format-8/layout/gather.ts';
 import { expectClustersInPlace } from '../format-8/layout/misplaced-clusters.ts';
 import { createMissingTopics } from '../format-8/layout/missing-topics.ts';
 import { actualSpread, readOldLayout } from '../format-8/layout/old-layout.ts';
@@ -25,7 +26,7 @@ import { runSteps } from '../step/run-steps.ts';
 import type { MigrationContext, MigrationStep } from '../step/step.ts';
 import { type AloneOptions, waitUntilAlone } from './alone.ts';
 
-export interface MigrateOptions extends MigrationOptions, AloneOptions {
+export interface MigrateOptions extends MigrationOptions, AloneOptions, GatherOptions {
   /** Set if `config` has only defaults for the pipeline. A log that has had samples is then refused. */
   readonly isAlertsOnly?: boolean;
   readonly steps?: readonly MigrationStep[];
@@ -94,7 +95,10 @@ async function migrateUnder(claim: Claim, options: MigrateOptions): Promise<void
   if (record?.value == null) await expectClustersInPlace(context);
   let layout: LogLayout = await runSteps(context, steps);
   if (!old.hasSpread) layout = { ...layout, spread: await actualSpread(contextOf(options, layout)) };
+  const migrated = contextOf(options, layout);
+  const isScattered = old.isScattered && (await hasScatteredSenders(migrated));
   await expectStillAlone();
+  if (isScattered) layout = await gather(migrated, options);
   report('storing the format');
   await claim.commit(claim.position, [{ ...layoutRecord(topic, layout), headers: keptRestoreHeaders(record) }]);
   report(`the log has format ${FORMAT} now`);

@@ -33,7 +33,8 @@ function storing(stored: object): Parameters<Log['append']>[0][number] {
 
 function run(driver: Log, options: Partial<MigrateOptions> = {}): ReturnType<typeof migrate> {
   const quietly = { report: () => undefined, consumers: () => Promise.resolve([]), waitMs: 0, steps: [] };
-  return migrate({ driver, config: CONFIG, signal, ...quietly, ...options });
+  const deliver = (): Promise<never> => Promise.reject(new Error('no sender is scattered'));
+  return migrate({ driver, config: CONFIG, signal, deliver, unsealedMs: () => 0, ...quietly, ...options });
 }
 
 const withStream = (keys: Partial<MigrationConfig['stream']>): MigrationConfig => ({

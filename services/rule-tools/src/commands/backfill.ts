@@ -8,7 +8,6 @@ import { formatTime } from '@tandem/admin/text/times';
 import { counted, firstFew, printable } from '@tandem/admin/text/words';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { readHttpFile } from '@tandem/query-api/http-file';
-import { bySeries } from '@tandem/records';
 import type { SeriesLayout } from '@tandem/rollup';
 import {
   type Backfill,
@@ -59,8 +58,8 @@ export async function runBackfill(args: BackfillArguments, host: RollupHost): Pr
       async ({ log }) => {
         const layout = (): SeriesLayout => ({
           version: log.layoutVersion,
-          spread: log.spread ?? bySeries(config.stream.spread),
-          byLabels: log.isByCluster ? clusterLabelsOf(config.dedup) : undefined,
+          spread: log.spread ?? config.stream.spread,
+          byLabels: clusterLabelsOf(config.dedup),
         });
         const { backfill, client } = backfillFrom(
           { ...store, version: host.version },

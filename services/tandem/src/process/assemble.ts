@@ -71,7 +71,7 @@ export interface ProcessParts {
   readonly server: Omit<ServerOptions, 'routePrefix' | 'metrics'>;
   readonly reported: Pick<ReporterOptions, 'config' | 'rules'>;
   /** The topics that must be in order before `components` start. */
-  readonly gate: Pick<StreamGateOptions, 'topics' | 'clustersTopic' | 'awaitsTopics'>;
+  readonly gate: Pick<StreamGateOptions, 'topics' | 'awaitsTopics'>;
   /** Components that request handlers use. They stop after the server's last response. */
   readonly beforeServer?: readonly Component[];
   /** Components that also work while the log is unavailable. */

@@ -34,12 +34,12 @@ export async function growTopics({ to, timeoutMs }: Arguments<typeof GROW>, host
  *
  * @throws {CommandExit} 1 if it was aborted, in which case nothing has changed
  */
-export function renewTopics({ isByCluster, timeoutMs }: Arguments<typeof RENEW>, host: TopicsHost): Promise<number> {
+export function renewTopics({ timeoutMs }: Arguments<typeof RENEW>, host: TopicsHost): Promise<number> {
   const drivers = host.drivers();
   const { config } = drivers;
   return withLog(drivers, timeoutMs, async (options) => {
     const unsealedMs = unsealedMsOf(config, (text) => console.error(text));
-    const layout = await growPartitions({ ...options, spread: config.stream.spread, isByCluster, unsealedMs });
+    const layout = await growPartitions({ ...options, spread: config.stream.spread, unsealedMs });
     options.report('the list is active: running processes restart automatically');
     reportNewTopic(options, layout);
   });

@@ -10,13 +10,7 @@ const CHANGE = {
   timeoutMs: takes.duration('--timeout <duration>', 'maximum time to wait for the pipeline to drain', '10m'),
 };
 
-export const RENEW = {
-  isByCluster: takes.switch(
-    '--by-cluster',
-    'also move series without a replica label to the partition of their cluster, as in a new log',
-  ),
-  ...CHANGE,
-};
+export const RENEW = CHANGE;
 
 export const GROW = {
   to: takes.text('--to <number>', 'new partition count, a multiple of the current count'),

@@ -11,7 +11,6 @@ import {
 } from '@tandem/log';
 import { type ClusterName, readClusters } from '@tandem/pairs';
 import {
-  bySeries,
   CARRIED_KIND,
   clusterKey,
   decodeSamplesHeaders,
@@ -23,7 +22,7 @@ import {
 } from '@tandem/records';
 import { compressAs, type Group, inflate, type Sharding, split } from '@tandem/remote-write';
 
-import type { LogKeys, TopicsConfig } from '../config.ts';
+import type { TopicsConfig } from '../config.ts';
 import { readKeys } from './read-keys.ts';
 
 /** A cluster whose series move to other keys in the next layout. */
@@ -66,23 +65,6 @@ export async function movedClusters(
     const isSame = before === after && (after === 1 || by === (spreadOf(active, tenant, cluster).by ?? 'series'));
     return isSame ? [] : [{ tenant, cluster, before, after, by }];
   });
-}
-
-/** Returns how the clusters of a log that stores no list are spread. Their shard counts override `stream.spread`. */
-export async function actualSpread(
-  log: RecordReader,
-  { stream }: Pick<LogKeys, 'stream'>,
-): Promise<readonly SpreadClusterLayout[]> {
-  const { clusters } = await readClusters(log, topicName(stream.kafka.topic_prefix, 'clusters'));
-  const nameOf = ({ tenant, cluster }: ClusterName): string => JSON.stringify([tenant, cluster]);
-  const shards = new Map(clusters.map((entry) => [nameOf(entry), entry.shards]));
-  const listed = new Set(stream.spread.map(nameOf));
-  return [
-    ...bySeries(stream.spread).map((entry) => ({ ...entry, shards: shards.get(nameOf(entry)) ?? entry.shards })),
-    ...clusters
-      .filter((entry) => entry.shards > 1 && !listed.has(nameOf(entry)))
-      .map(({ tenant, cluster, shards: count }) => ({ tenant, cluster, shards: count })),
-  ];
 }
 
 /** Returns a cluster's record keys in `samples` and `deduped` for a shard count. */

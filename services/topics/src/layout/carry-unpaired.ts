@@ -22,7 +22,9 @@ interface UnpairedOptions extends LayoutOptions {
   /** The log in the active layout. */
   readonly from: RecordReader;
   /** The spread clusters of the next layout. */
-  readonly spread: NonNullable<LogLayout['spread']>;
+  readonly spread: LogLayout['spread'];
+  /** By default only the series of clusters that are spread now, or will be, are looked at. */
+  readonly checksAllUnpaired?: boolean | undefined;
 }
 
 /** Some series of a record, with their key in the next layout. */
@@ -30,8 +32,8 @@ interface Part extends Pick<Group, 'body' | 'summary'> {
   readonly key: Uint8Array;
 }
 
-/** Finds the keys of unpaired series of which a layout by cluster gives any series another key. */
-export async function movedUnpairedKeys(options: UnpairedOptions, wasByCluster: boolean): Promise<Uint8Array[]> {
+/** Finds the keys of unpaired series of which the next layout gives any series another key. */
+export async function movedUnpairedKeys(options: UnpairedOptions): Promise<Uint8Array[]> {
   const source = sourceOf(options);
   const moved = new Map<string, Uint8Array>();
   const isOpen = (key: Uint8Array): boolean => isUnpairedKey(key) && !moved.has(keyText(key));
@@ -39,7 +41,11 @@ export async function movedUnpairedKeys(options: UnpairedOptions, wasByCluster: 
   for (let partition = 0; partition < partitions; partition++) {
     for await (const record of readPartition(options.from, source, partition, isOpen)) {
       const { key, headers } = record;
-      if (key === null || (wasByCluster && !hasShards(key, headers[HEADER.tenant] ?? '', options))) continue;
+      if (
+        key === null ||
+        (options.checksAllUnpaired !== true && !hasShards(key, headers[HEADER.tenant] ?? '', options))
+      )
+        continue;
       if (partsOf(record, options).some((part) => keyText(part.key) !== keyText(key))) moved.set(keyText(key), key);
     }
   }
@@ -89,7 +95,6 @@ function partsOf({ key: oldKey, value, headers }: LogRecord, { config, spread }:
       split(protocol === '1.0' ? 'v1' : 'v2', data, {
         ...labelsOfTenants(config.dedup)(tenant),
         partitions: 1,
-        isByCluster: true,
         maxGroups: Infinity,
         shardingOf: (name) => spreadOf(spread, tenant, name),
         named: cluster === undefined ? {} : { cluster },

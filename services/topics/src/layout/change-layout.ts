@@ -13,12 +13,18 @@ import {
 } from '@tandem/log';
 
 import { snapshotEndOffsets } from '../lag/consumer-lag.ts';
-import { withActiveLayout } from '../setup/active-layout.ts';
 import { keysOf, movedClusters } from './carry-shards.ts';
 import { carryUnpaired, movedUnpairedKeys } from './carry-unpaired.ts';
 import { waitUntilDrained } from './drain.ts';
 import { isLayoutLost, withLayoutLock } from './layout-lock.ts';
-import { currentLayout, type LayoutOptions, physicalTopics, retryWhileUnavailable, sealSamples } from './layout.ts';
+import {
+  currentLayout,
+  type LayoutOptions,
+  physicalTopics,
+  retryWhileUnavailable,
+  sealSamples,
+  viewOf,
+} from './layout.ts';
 import { pauseIngestion } from './pause.ts';
 import { populateLayout } from './populate-layout.ts';
 import { keyText } from './read-keys.ts';
@@ -28,8 +34,8 @@ interface GrowOptions extends LayoutOptions {
   readonly partitions?: number;
   /** The list of spread clusters to activate. The default is the active list. */
   readonly spread?: readonly SpreadClusterLayout[];
-  /** Moves the series without a replica to their cluster's partition, if they are not there yet. */
-  readonly isByCluster?: boolean;
+  /** Looks at the key of every recent series without a replica, and moves those that ingest would give another. */
+  readonly checksAllUnpaired?: boolean;
 }
 
 /** Leaves room for overhead within the 1 MiB record limit. */
@@ -87,8 +93,7 @@ class LayoutChange {
     const { partitions = current.partitions, spread } = options;
     const problem = validateGrowth(current, partitions);
     if (problem !== undefined) throw new RangeError(`cannot have ${partitions} partitions: ${problem}`);
-    const isGathering = options.isByCluster === true && current.isByCluster !== true;
-    if (partitions === current.partitions && spread === undefined && !isGathering) return undefined;
+    if (partitions === current.partitions && spread === undefined) return undefined;
     this.#hasSealed = true;
     await pauseIngestion(options);
     const layout = await drainedLayout({ ...options, partitions }, current);
@@ -136,23 +141,21 @@ async function resumeIngestion(options: GrowOptions, change: LayoutChange): Prom
   }
 }
 
-/** Drains the pipeline, then creates and populates the topics of the next layout. */
-async function drainedLayout(
+/** Drains the pipeline, then creates and populates the topics of the next layout. `samples` must be sealed. */
+export async function drainedLayout(
   options: GrowOptions & { readonly partitions: number },
   current: LogLayout,
 ): Promise<LogLayout> {
   const { log, config, partitions, report, signal } = options;
   const prefix = config.stream.kafka.topic_prefix;
-  const view = withActiveLayout(log, config);
-  const wasByCluster = current.isByCluster === true;
-  const isByCluster = wasByCluster || options.isByCluster === true;
+  const view = viewOf(options);
   for (;;) {
     const ends = await waitUntilDrained(options);
     const next = await retryWhileUnavailable(signal, async () => {
       const spread = options.spread ?? current.spread;
       const moved = await movedClusters(view, prefix, current.spread, spread);
-      const mayMove = isByCluster && (options.spread !== undefined || !wasByCluster);
-      const unpaired = mayMove ? await movedUnpairedKeys({ ...options, from: view, spread }, wasByCluster) : [];
+      const mayMove = options.spread !== undefined;
+      const unpaired = mayMove ? await movedUnpairedKeys({ ...options, from: view, spread }) : [];
       const past: PastLayout = {
         version: current.version,
         partitions: current.partitions,
@@ -166,7 +169,6 @@ async function drainedLayout(
         partitions,
         past: [...current.past, past],
         spread,
-        ...(isByCluster && { isByCluster }),
       };
       await log.createTopics(physicalTopics(config, layout));
       return { layout, spread, moved, unpaired };

@@ -4,8 +4,7 @@ import { endOffsets } from '@tandem/admin/read-topic';
 
 import type { TopicsConfig } from '../config.ts';
 import { consumersOf, describeLag, electorOf, hasRead, type LagLog, snapshotEndOffsets } from '../lag/consumer-lag.ts';
-import { withActiveLayout } from '../setup/active-layout.ts';
-import { type LayoutOptions, retryWhileUnavailable, sealSamples } from './layout.ts';
+import { type LayoutOptions, retryWhileUnavailable, sealSamples, viewOf } from './layout.ts';
 import { pauseIngestion } from './pause.ts';
 
 const POLL_MS = 500;
@@ -22,8 +21,8 @@ function defaultQuietMs({ stream }: TopicsConfig): number {
 
 /** Waits until all consumers have caught up and the log is idle. Returns a snapshot of the end offsets. */
 export async function waitUntilDrained(options: LayoutOptions): Promise<string> {
-  const { log, config, report, signal, quietMs = defaultQuietMs(options.config) } = options;
-  const view = withActiveLayout(log, config);
+  const { config, report, signal, quietMs = defaultQuietMs(options.config) } = options;
+  const view = viewOf(options);
   const elector = electorOf(config);
   let reported = '';
   let ends = '';

@@ -7,6 +7,7 @@ import {
   LogError,
   type LogLayout,
   physicalTopicName,
+  type RepartitionedLog,
   type RepartitionedTopic,
   repartitionedTopicsByName,
   requireLayout,
@@ -16,12 +17,15 @@ import {
 } from '@tandem/log';
 
 import type { LogKeys, TopicsConfig } from '../config.ts';
+import { withActiveLayout, withLayout } from '../setup/active-layout.ts';
 import { topicOptions } from '../setup/topic-options.ts';
 
 export interface LayoutOptions {
   /** The raw driver, without a layout applied. */
   readonly log: Log;
   readonly config: TopicsConfig;
+  /** Takes the place of the stored layout, which a migration has yet to write. */
+  readonly layout?: LogLayout;
   /** Receives progress messages. */
   readonly report: (text: string) => void;
   /** Aborts the change. */
@@ -44,6 +48,11 @@ export async function currentLayout(log: Log, { stream }: Pick<LogKeys, 'stream'
   return layout;
 }
 
+/** Returns the log in the active layout. */
+export function viewOf({ log, config, layout }: Pick<LayoutOptions, 'log' | 'config' | 'layout'>): RepartitionedLog {
+  return layout === undefined ? withActiveLayout(log, config) : withLayout(log, config, layout);
+}
+
 /** Returns the settings of a layout's physical topics. */
 export function physicalTopics(config: TopicsConfig, layout: LogLayout): readonly TopicSettings[] {
   const names = repartitionedTopicsByName(config.stream.kafka.topic_prefix);
@@ -59,10 +68,10 @@ export function physicalName(config: TopicsConfig, { version }: LogLayout, id: R
 
 /** Blocks or allows appends to the `samples` topic. */
 export async function sealSamples(
-  { log, config }: Pick<LayoutOptions, 'log' | 'config'>,
+  { log, config, layout: given }: Pick<LayoutOptions, 'log' | 'config' | 'layout'>,
   isSealed: boolean,
 ): Promise<void> {
-  const layout = await currentLayout(log, config);
+  const layout = given ?? (await currentLayout(log, config));
   await log.seal(
     physicalTopics(config, layout).filter(({ name }) => name === physicalName(config, layout, 'samples')),
     isSealed,

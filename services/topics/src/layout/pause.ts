@@ -6,8 +6,7 @@ import { endOffsets } from '@tandem/admin/read-topic';
 import { topicName } from '@tandem/log';
 
 import { type Consumer, consumersOf, hasRead, type LagLog, partitionLag } from '../lag/consumer-lag.ts';
-import { withActiveLayout } from '../setup/active-layout.ts';
-import { type LayoutOptions, retryWhileUnavailable, sealSamples } from './layout.ts';
+import { type LayoutOptions, retryWhileUnavailable, sealSamples, viewOf } from './layout.ts';
 
 const POLL_MS = 500;
 
@@ -31,8 +30,8 @@ export async function pauseIngestion(options: LayoutOptions): Promise<void> {
  * lets it catch up.
  */
 async function waitForStores(options: LayoutOptions): Promise<void> {
-  const { log, config, signal } = options;
-  const view = withActiveLayout(log, config);
+  const { config, signal } = options;
+  const view = viewOf(options);
   let before = Infinity;
   let reported = '';
   for (;;) {

@@ -8,7 +8,7 @@ import {
   type RepartitionedLogOptions,
   type WriteObserver,
 } from '@tandem/log';
-import { bySeries, isUnpairedKey, partitionOfBody, withoutWatermark } from '@tandem/records';
+import { isUnpairedKey, partitionOfBody, withoutWatermark } from '@tandem/records';
 import type { Component, Supervisor } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -24,7 +24,6 @@ export function withActiveLayout(
   return new RepartitionedLog({
     log,
     prefix: stream.kafka.topic_prefix,
-    partitions: stream.partitions,
     hasOtherAdmins: stream.driver === 'kafka',
     past: PAST,
     firstSpread: stream.spread,
@@ -38,7 +37,6 @@ export function withLayout(log: Log, { stream }: Pick<LogKeys, 'stream'>, layout
   return new RepartitionedLog({
     log,
     prefix: stream.kafka.topic_prefix,
-    partitions: stream.partitions,
     past: PAST,
     layout,
   });
@@ -105,21 +103,16 @@ interface FollowingConfig<Config> {
   readonly reloaded: (config: Config) => Config;
 }
 
-/**
- * Replaces `stream.spread` with the list stored in the log, so that all instances agree. If there is none, the
- * configured clusters are spread by series, as an earlier version does that may run beside this one.
- */
+/** Replaces `stream.spread` with the list stored in the log, so that all instances agree. */
 export function followSpread<Config extends LogKeys>(configured: Config, logger: Logger): FollowingConfig<Config> {
-  const spread: SpreadEntry[] = bySeries(configured.stream.spread);
+  const spread: SpreadEntry[] = [...configured.stream.spread];
   return {
     config: { ...configured, stream: { ...configured.stream, spread } },
     reloaded: (config) =>
       isDeepStrictEqual(config.stream.spread, configured.stream.spread)
         ? { ...config, stream: { ...config.stream, spread } }
         : config,
-    onLayout: (layout) => {
-      if (layout.spread === undefined) return;
-      const active = layout.spread.map(({ by = 'series', ...entry }) => ({ ...entry, by }));
+    onLayout: ({ spread: active }) => {
       spread.splice(0, spread.length, ...active);
       if (isDeepStrictEqual(active, configured.stream.spread)) return;
       const message =

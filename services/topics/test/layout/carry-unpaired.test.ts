@@ -1,6 +1,6 @@
 // Rules count a series once only if its recent samples are in one partition, which is where its next ones go.
 import { expect, test } from '@jest/globals';
-import { layoutRecord, type Log, type OutgoingRecord, partitionOf } from '@tandem/log';
+import { type Log, type OutgoingRecord, partitionOf } from '@tandem/log';
 import { clusterKey, encodeDedupedHeaders, shardKey, unpairedKey } from '@tandem/records';
 import { compress, decode, decompress, encode, shardOfLabels } from '@tandem/remote-write';
 
@@ -72,9 +72,6 @@ function placesOfPairs(partitions: number, shardsOfEu = 1): readonly string[] {
 
 test('series without a replica move to their cluster when asked, and then follow it through every change', async () => {
   const log = await newLog();
-  await log.append([
-    layoutRecord(topic('layout'), { version: 0, partitions: 2, past: [], spread: [], fixedPartitions: {} }),
-  ]);
   await log.append([outputOf(0), outputOf(1)]);
   const signal = new AbortController().signal;
   const change = async (to: Partial<Parameters<typeof growPartitions>[0]>): Promise<readonly string[]> => {
@@ -83,7 +80,7 @@ test('series without a replica move to their cluster when asked, and then follow
   };
   const scattered = await placesIn(log);
   expect(await change({ spread: [] })).toEqual(scattered);
-  expect(await change({ spread: [], isByCluster: true })).toEqual(placesOfPairs(2));
+  expect(await change({ spread: [], checksAllUnpaired: true })).toEqual(placesOfPairs(2));
   expect(await change({ partitions: 6 })).toEqual(placesOfPairs(6));
   expect(await change({ spread: configOf({ eu: 4 }).stream.spread })).toEqual(placesOfPairs(6, 4));
   expect(await change({ spread: [] })).toEqual(placesOfPairs(6));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { type Claim, LogError, type OutgoingRecord, partitionOf, topicSettings } from '@tandem/log';
+import { type Claim, LogError, type OutgoingRecord, partitionOf, storeFirstLayout, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import { clusterOutput } from '@tandem/pairs/test/ha-log';
 import {
@@ -202,9 +202,10 @@ describe('adding partitions', () => {
     await expect(growing(log, 8).grown).resolves.toMatchObject({ version: 2 });
   });
 
-  test('grows a log without a stored layout whose samples have had partitions added', async () => {
+  test('grows a log whose samples have had partitions added', async () => {
     const log = new MemoryLog(new MemoryLogStorage());
     const topics = topicSettings({ prefix: PREFIX, partitions: 2 });
+    await storeFirstLayout(log, topics, { prefix: PREFIX });
     await log.createTopics(topics.map((one) => (one.name === topic('samples') ? { ...one, partitions: 4 } : one)));
     expect(await withActiveLayout(log, CONFIG).partitions(topic('samples'))).toBe(2);
     await expect(growing(log, 4).grown).resolves.toMatchObject({ partitions: 4, past: [{ partitions: 2 }] });
@@ -328,8 +329,8 @@ describe('adding partitions', () => {
   });
 
   test('keeps the active spread list regardless of the configuration, until it is renewed', async () => {
-    const log = await newLog();
     const listed = (shards: number) => configOf({ big: shards });
+    const log = await newLog(2, listed(4).stream.spread);
     const spread = [{ tenant: 'anonymous', cluster: 'big', shards: 4 }];
     await growing(log, 4, listed(4)).grown;
     await growing(log, 8, listed(2)).grown;
@@ -337,14 +338,6 @@ describe('adding partitions', () => {
     const signal = new AbortController().signal;
     await growPartitions({ log, config: CONFIG, spread: [], report: () => undefined, signal, quietMs: 50 });
     expect(await currentLayout(log, CONFIG)).toMatchObject({ version: 3, partitions: 8, spread: [] });
-  });
-
-  test('keeps the clusters’ shard counts if the log has no spread list yet', async () => {
-    const log = await newLog();
-    const name = { tenant: 'anonymous', cluster: 'big' };
-    await log.append([clusterOutput({ ...name, shards: 4 }, partitionOf(clusterKey(name.tenant, name.cluster), 2))]);
-    await growing(log, 4).grown;
-    expect(await currentLayout(log, CONFIG)).toMatchObject({ spread: [{ ...name, shards: 4 }], past: [{ moved: [] }] });
   });
 });
 

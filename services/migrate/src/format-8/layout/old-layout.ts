@@ -72,7 +72,6 @@ export async function readOldLayout(
       past,
       spread: spread.map((entry) => ({ by: 'series', ...entry })),
       fixedPartitions: Object.fromEntries(fixed),
-      isByCluster: stored.isByCluster,
       isLoopbackByDefault,
       starts: copied?.starts,
     },

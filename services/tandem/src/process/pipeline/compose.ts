@@ -2,7 +2,7 @@ import { guardEntrance, refusingForgedPosts } from '@tandem/access';
 import { InstanceReader } from '@tandem/admin/status/instance-reader';
 import type { Instances } from '@tandem/admin/status/instances';
 import { findingsInLog } from '@tandem/doctor/process';
-import { type LogLayout, topicName } from '@tandem/log';
+import type { LogLayout } from '@tandem/log';
 import { isMemoryTight, nearLimitCheck, processBudget, readKernelKills } from '@tandem/runtime/memory';
 import { type ReloadAnswer, reloadRoute } from '@tandem/runtime/server';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
@@ -159,7 +159,7 @@ async function pipelineParts(
       security: entrance,
     },
     reported: { config: context.config, rules: built.packedRules },
-    gate: { topics: requiredTopics(config), clustersTopic: topicName(config.stream.kafka.topic_prefix, 'clusters') },
+    gate: { topics: requiredTopics(config) },
     beforeServer: built.beforeServer,
     failOpen: built.failOpen,
     handOver: built.handOver,

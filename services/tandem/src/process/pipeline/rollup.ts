@@ -45,7 +45,7 @@ export function createRollupParts(
     layout: () => ({
       version: log.layoutVersion,
       spread: config.stream.spread,
-      byLabels: log.isByCluster ? clusterLabelsOf(config.dedup) : undefined,
+      byLabels: clusterLabelsOf(config.dedup),
     }),
     isReceiving: () => reception.isOpen(),
     areWindowsOverfull: () => {

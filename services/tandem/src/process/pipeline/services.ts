@@ -13,13 +13,9 @@ import { destinationsOf } from '../../setup/config/destinations.ts';
 import { ingestSettings, tenantSettings } from '../../setup/config/service-settings.ts';
 import { dedupParts, forwardParts, type PartitionOptions } from '../partitions/partition-services.ts';
 import { PartitionThreads } from '../partitions/partition-threads.ts';
-import { gatherByCluster, readSenders } from './gather-by-cluster.ts';
-import { Gathering } from './gathering.ts';
 import { Reception } from './reception.ts';
 import type { BuiltServices, ServiceName, ServiceOptions } from './service-parts.ts';
 import { untilCurrent } from './until-current.ts';
-import { addAggregateTopics } from '../../setup/log/aggregate-topics.ts';
-import { logGate } from '../../setup/log/stream-gate.ts';
 
 interface Part extends Partial<BuiltServices> {
   /** Starts after all other components. */
@@ -114,7 +110,6 @@ async function partitionServices(
   const own: PartitionOptions = { ...options, log, groups: threads.groups, isReceiving, isAbandoned, book, cpuMs };
   const forward = services.includes('forward') ? forwardParts(own) : {};
   const dedup = services.includes('dedup') ? await dedupParts(own) : undefined;
-  const topics = logGate('aggregates', logger, () => addAggregateTopics(options.config, logger));
   return {
     forward,
     dedup:
@@ -146,7 +141,7 @@ async function partitionServices(
             leads: () => dedup.service.holds(0) || threads.leads(),
           },
     threads: {
-      components: services.includes('forward') ? [topics, component] : [component],
+      components: [component],
       last,
       readiness: { threads: () => threads.readiness() },
       handOver: () => threads.handOver(),
@@ -159,17 +154,10 @@ function ingest(options: ServiceOptions, log: RepartitionedLog): Part {
   const { config, logger, metrics } = options;
   const { driver, kafka } = config.stream;
   let inForce = config;
-  const gathering = new Gathering({
-    logger: logger.child({ component: 'log' }),
-    knownSenders: () => readSenders(log, config),
-    gather: (signal) => gatherByCluster({ ...options, log, config: inForce }, signal),
-  });
   const service = createIngest({
     log,
     reader: log,
     unpairedPartitions: () => log.originalPartitions(),
-    isByCluster: () => log.isByCluster,
-    admits: (sender) => gathering.admits(sender),
     // Kafka's ACLs need not let ingest read `samples`.
     lastTimesTopic: topicName(kafka.topic_prefix, driver === 'kafka' ? 'clusters' : 'samples'),
     settings: ingestSettings(config),
@@ -182,7 +170,6 @@ function ingest(options: ServiceOptions, log: RepartitionedLog): Part {
   });
   return {
     beforeServer: service.components,
-    components: [onStop('gathering', () => gathering.stop())],
     routes: service.routes,
     onTenants: (changed) => {
       service.reload(tenantSettings(changed));

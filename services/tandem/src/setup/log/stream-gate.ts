@@ -1,17 +1,14 @@
 import { defined } from '@tandem/admin/defined';
 import { describeDifferences, describeMismatches } from '@tandem/admin/log/topic-problems';
-import { type Log, LogError, type LogRecord, partitionOf, type TopicDifference, type TopicSettings } from '@tandem/log';
-import { HEADER, shardRecord } from '@tandem/records';
+import { type Log, LogError, type TopicDifference, type TopicSettings } from '@tandem/log';
 import { TandemError } from '@tandem/runtime/errors';
 import type { Component } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
 import { MAX_TIMER_MS, sleep } from '@tandem/runtime/time';
 
 export interface StreamGateOptions {
-  readonly log: Pick<Log, 'ping' | 'createTopics' | 'checkTopics' | 'bounds' | 'partitions' | 'read'>;
+  readonly log: Pick<Log, 'ping' | 'createTopics' | 'checkTopics'>;
   readonly topics: readonly TopicSettings[];
-  /** The full name of the `clusters` topic. If set, the partitioning of its records is checked. */
-  readonly clustersTopic?: string;
   /** Set for the embedded log, whose topics are created on startup. */
   readonly createTopics: boolean;
   /** Set for a process that works without the log. It takes missing topics for an outage. */
@@ -31,7 +28,7 @@ const REMIND_ATTEMPTS = 30;
  * differs is logged.
  */
 export function streamGate(options: StreamGateOptions): Component {
-  return logGate('stream', options.logger, (signal) => checkLog(options, signal));
+  return logGate('stream', options.logger, () => checkLog(options));
 }
 
 /** Blocks startup until a check has passed. It is repeated while the log is unavailable, and other errors are fatal. */
@@ -72,7 +69,7 @@ async function waitForLog(check: LogCheck, logger: Logger, signal: AbortSignal):
   }
 }
 
-async function checkLog(options: StreamGateOptions, signal: AbortSignal): Promise<void> {
+async function checkLog(options: StreamGateOptions): Promise<void> {
   const { log, topics, createTopics } = options;
   await log.ping();
   if (createTopics) await log.createTopics(topics);
@@ -85,57 +82,4 @@ async function checkLog(options: StreamGateOptions, signal: AbortSignal): Promis
   }
   for (const { problem, remedy } of describeDifferences(differences, createTopics ? 'embedded' : 'kafka'))
     options.logger.warn({ remedy }, problem);
-  // Only Tandem can change the topics of an embedded log.
-  if (!createTopics) await checkPartitioning(options, signal);
-}
-
-/**
- * If all topics and `stream.partitions` of a log without a stored layout were grown by hand, the settings match but
- * cluster state is misplaced.
- */
-async function checkPartitioning({ log, clustersTopic: topic }: StreamGateOptions, signal: AbortSignal): Promise<void> {
-  const misplaced = topic === undefined ? undefined : await misplacedCluster(log, topic, signal);
-  if (misplaced === undefined) return;
-  const remedy =
-    'partitions were added without "tandem topics grow"; set stream.partitions back to what it was, or else start a new log (stream.kafka.topic_prefix)';
-  throw new TandemError('TANDEM_LOG_MISCONFIGURED', `cannot use the topics: ${misplaced}: ${remedy}`);
-}
-
-/**
- * The number of records checked at the start of each partition. Stale clusters are among them, because active clusters
- * are rewritten every few seconds and compaction keeps one record per cluster.
- */
-const MAX_CHECKED_RECORDS = 10_000;
-
-/**
- * Describes the first cluster whose state is not in the partition that its key maps to. This happens when partitions
- * were added directly in Kafka, which remaps keys but leaves their state behind.
- *
- * @throws {LogError}
- */
-async function misplacedCluster(
-  log: StreamGateOptions['log'],
-  topic: string,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const partitions = await log.partitions(topic);
-  for (let partition = 0; partition < partitions; partition++) {
-    const { start, end } = await log.bounds(topic, partition);
-    const until = Math.min(end, start + MAX_CHECKED_RECORDS);
-    for await (const { records } of log.read({ topic, partition, from: start, until, signal })) {
-      for (const { key } of records.filter(isClusterRecord)) {
-        if (key === null) continue;
-        const expected = partitionOf(key, partitions);
-        if (expected === partition) continue;
-        const name = JSON.stringify(Buffer.from(key).toString());
-        return `${topic}: cluster ${name} is stored in partition ${partition}, but with ${partitions} partitions its records go to ${expected}`;
-      }
-    }
-  }
-  return undefined;
-}
-
-/** Only the records of clusters and shards are partitioned by their key. */
-function isClusterRecord({ headers, value }: LogRecord): boolean {
-  return value !== null && (!(HEADER.kind in headers) || shardRecord.is(headers));
 }

@@ -21,7 +21,7 @@ import { type LogConfig, openLog } from './drivers.ts';
 const PROBE_KEY = new TextEncoder().encode('probe');
 
 /** Only a target with `aggregate` entries needs these. */
-export const AGGREGATE_TOPICS: readonly TopicId[] = ['aggregates', 'aggregate-forms'];
+const AGGREGATE_TOPICS: readonly TopicId[] = ['aggregates', 'aggregate-forms'];
 
 function isWindowTopic({ stream }: LogConfig, { name }: TopicSettings): boolean {
   return (['windows', 'window-index'] as const).some((id) => name === topicName(stream.kafka.topic_prefix, id));
@@ -32,7 +32,7 @@ export function requiredTopics(config: LogConfig): readonly TopicSettings[] {
   return config.stream.driver === 'embedded' ? topicSettings(topicOptions(config)) : essentialTopics(config);
 }
 
-/** Returns the topics without which Tandem cannot run. A log of an earlier version may lack the others. */
+/** Returns the topics without which Tandem cannot run. Kafka's admin may leave out the others. */
 export function essentialTopics(config: LogConfig): readonly TopicSettings[] {
   return topicSettings(topicOptions(config)).filter((topic) => !isOptional(config, topic));
 }

@@ -49,8 +49,11 @@ describe('a log that is spread by series', () => {
     expect(spreadFindings(spread, await start(log))).toEqual([]);
   });
 
-  test('does not make an unchanged list look changed at a reload', () => {
-    const { config, reloaded } = followSpread(listing(), NO_LOGGER);
+  test('does not make an unchanged list look changed at a reload', async () => {
+    const { config, onLayout, reloaded } = followSpread(listing(), NO_LOGGER);
+    await withActiveLayout(await newLog(2, listing(', by: series').stream.spread), config, onLayout).checkTopics(
+      TOPICS,
+    );
     expect(reloaded(listing())).toEqual(config);
     expect(reloaded(configFromText('stream: { partitions: 2 }')).stream.spread).toEqual([]);
   });

@@ -1,15 +1,6 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { type Log, LogError, partitionOf, topicName, topicSettings } from '@tandem/log';
+import { type Log, LogError, topicName, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import {
-  clusterKey,
-  forgottenKey,
-  forgottenRecord,
-  HEADER,
-  senderRecord,
-  settingsKey,
-  shardKey,
-} from '@tandem/records';
 import { App } from '@tandem/runtime/lifecycle';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { sleep } from '@tandem/runtime/time';
@@ -19,10 +10,9 @@ import { behindGate, streamGate } from '../../../src/setup/log/stream-gate.ts';
 const PREFIX = 'tandem.';
 const CLUSTERS = topicName(PREFIX, 'clusters');
 
-/** Runs the gate. `createTopics` is true for an embedded log. */
-async function started(log: MemoryLog, partitions: number, createTopics = false): Promise<void> {
+async function started(log: MemoryLog, partitions: number): Promise<void> {
   const topics = topicSettings({ prefix: PREFIX, partitions });
-  const gate = streamGate({ log, topics, clustersTopic: CLUSTERS, createTopics, logger: NO_LOGGER });
+  const gate = streamGate({ log, topics, createTopics: false, logger: NO_LOGGER });
   await gate.start(new AbortController().signal);
 }
 
@@ -32,54 +22,7 @@ async function logOf(partitions: number): Promise<MemoryLog> {
   return log;
 }
 
-/** Writes cluster state to the partition that its key has with the given partition count. */
-async function kept(log: MemoryLog, key: Uint8Array, partitions: number, headers = {}): Promise<void> {
-  const partition = partitionOf(key, partitions);
-  await log.append([{ topic: CLUSTERS, partition, key, value: new Uint8Array([1]), headers }]);
-}
-
 describe('the stream gate', () => {
-  test('passes if every cluster and shard is in its key’s partition', async () => {
-    const log = await logOf(8);
-    for (let i = 0; i < 20; i++) await kept(log, clusterKey('t', `c${i}`), 8);
-    for (let shard = 0; shard < 4; shard++) await kept(log, shardKey('t', 'big', shard), 8, { [HEADER.kind]: 'shard' });
-    await expect(started(log, 8)).resolves.toBeUndefined();
-  });
-
-  test.each<[string, Uint8Array, Record<string, string>]>([
-    ['a cluster', clusterKey('t', 'prod-eu'), {}],
-    ['a shard', shardKey('t', 'prod', 1), { [HEADER.kind]: 'shard' }],
-  ])('fails and names %s that was stored with fewer partitions', async (_, key, headers) => {
-    const log = await logOf(12);
-    expect(partitionOf(key, 12)).not.toBe(partitionOf(key, 8));
-    await kept(log, key, 8, headers);
-    await expect(started(log, 12)).rejects.toMatchObject({
-      code: 'TANDEM_LOG_MISCONFIGURED',
-      message: expect.stringMatching(/tandem\.clusters: cluster "t\/prod.*" is stored in partition \d+, but with 12/),
-    });
-  });
-
-  test('accepts settings and sender records in any partition', async () => {
-    const log = await logOf(12);
-    const { value, headers } = senderRecord.encode({
-      tenant: 't',
-      cluster: 'c',
-      replica: null,
-      sinceMs: 0,
-      heardAtMs: 0,
-    });
-    const key = clusterKey('t', 'x');
-    const partition = (partitionOf(key, 12) + 1) % 12;
-    await log.append([
-      { topic: CLUSTERS, partition, key: settingsKey(), value, headers: { [HEADER.kind]: 'settings' } },
-      { topic: CLUSTERS, partition, key: forgottenKey('samples'), ...forgottenRecord.encode({ epoch: 1 }) },
-      { topic: CLUSTERS, partition, key, value, headers },
-      // This is an old tombstone.
-      { topic: CLUSTERS, partition, key, value: null },
-    ]);
-    await expect(started(log, 12)).resolves.toBeUndefined();
-  });
-
   test('fails if topics are missing, and names the command that creates them', async () => {
     const log = new MemoryLog(new MemoryLogStorage());
     await expect(started(log, 4)).rejects.toThrow(

@@ -49,16 +49,11 @@ export class Agents {
   #records: OutgoingRecord[] = [];
   #seconds = 0;
   readonly #dedup: object;
-  readonly #isByCluster: boolean;
   #ingest: ReturnType<typeof createIngest>;
 
-  /**
-   * @param dedup that section of the configuration
-   * @param isByCluster false for the layout of a log from before 0.6.0
-   */
-  constructor(agents: readonly Agent[], dedup: object = {}, isByCluster = true) {
+  /** @param dedup that section of the configuration */
+  constructor(agents: readonly Agent[], dedup: object = {}) {
     this.#dedup = dedup;
-    this.#isByCluster = isByCluster;
     this.#ingest = this.#start();
     this.#queues = agents.map((agent) => ({ agent, next: agent.from ?? 1 }));
   }
@@ -89,7 +84,6 @@ export class Agents {
       reader: new MemoryLog(new MemoryLogStorage()),
       settings: ingestSettings(configFromText(JSON.stringify({ dedup: this.#dedup }))),
       metrics: createMetrics({ version: 'test', processMetrics: false }),
-      isByCluster: () => this.#isByCluster,
       logger: NO_LOGGER,
       clock: SYSTEM_CLOCK,
       now: () => START_MS + this.#seconds * 1000,

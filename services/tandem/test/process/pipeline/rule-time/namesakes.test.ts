@@ -74,7 +74,7 @@ test('an agent that is listed as a cluster pages too, although ingest has forgot
   expect(pages.at(-1)).toBe(SILENT);
 });
 
-describe.each([true, false])('with partitions by cluster: %s', (isByCluster) => {
+describe('with several names in one request', () => {
   test.each([
     ['has a name', { cluster: 'monitoring' }],
     ['has none', {}],
@@ -82,7 +82,7 @@ describe.each([true, false])('with partitions by cluster: %s', (isByCluster) => 
     const about = (at: number): ReturnType<typeof scraped> => scraped(at, { ...WATCHED, cluster: 'db' }, ['y']);
     const up = (at: number): ReturnType<typeof scraped> => scraped(at, { ...WATCHED, ...own }, ['up']);
     const watcher: Agent = { scrape: (at) => (at < 10 ? [[...up(at), ...about(at)]] : [up(at), about(at)]) };
-    const agents = new Agents([dying(AGENT), watcher, BYSTANDER], {}, isByCluster);
+    const agents = new Agents([dying(AGENT), watcher, BYSTANDER]);
     expect(await pagesOf(agents, sixMinutes)).toEqual([SEEN, SILENT]);
   });
 
@@ -90,7 +90,7 @@ describe.each([true, false])('with partitions by cluster: %s', (isByCluster) => 
     const ofName = (at: number, cluster: string): ReturnType<typeof scraped> =>
       ['one', 'two', 'three'].flatMap((job) => scraped(at, { cluster, job, instance: cluster }, ['up', 'x']));
     const agent: Agent = { scrape: (at) => (at > DIES_AT ? [] : [[...ofName(at, 'db'), ...ofName(at, 'prod')]]) };
-    const pages = await pagesOf(new Agents([agent, BYSTANDER], {}, isByCluster), sixMinutes);
+    const pages = await pagesOf(new Agents([agent, BYSTANDER]), sixMinutes);
     expect([...new Set(pages)].toSorted()).toEqual([SEEN, 'Seen prod fires', SILENT, 'TandemClusterSilent prod fires']);
   });
 });
