@@ -107,8 +107,8 @@ describe.each(['v1', 'v2'] as const)('planning a %s request', (protocol) => {
     expect(records.map((record) => Buffer.from(record.key ?? []).toString())).toEqual(['t/c1', 't/c2']);
   });
 
-  it('distributes unpaired series over the partitions without loss', () => {
-    const specs = Array.from({ length: 40 }, (_, index) => ({ cluster: 'c1', name: `m${index}` }));
+  it('distributes series without a cluster over the partitions without loss', () => {
+    const specs = Array.from({ length: 40 }, (_, index) => ({ name: `m${index}` }));
     const { records } = planned(specs, protocol);
     expect(records.length).toBeGreaterThan(1);
     for (const record of records) {
