@@ -41,7 +41,7 @@ class Installation {
   }
 
   async deliverUpTo(offset: number): Promise<void> {
-    const done = Promise.withResolvers<void>();
+    const done = Promise.withResolvers<unknown>();
     const membership = await this.log.join({
       group: targetGroup('', OLD.name),
       topics: ['deduped'],

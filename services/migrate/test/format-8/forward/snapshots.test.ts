@@ -87,7 +87,7 @@ test('a snapshot keeps its totals, the bases of its late series and the steps si
 
 test('a migration that is killed before its commit leaves the old snapshot for the next', async () => {
   const old = await withOldSnapshot();
-  const { join } = old.log;
+  const join = old.log.join.bind(old.log);
   old.log.join = () => Promise.reject(new Error('killed'));
   await expect(old.migrate(snapshotsStep)).rejects.toThrow('killed');
   old.log.join = join;

@@ -61,7 +61,9 @@ test.each([
     ['back', 9],
   ];
   const note = await migrated(JSON.stringify([version, [8, PROGRESS], parked, ahead, ...more]));
-  expect(decodeLanes(note, routing)).toEqual({
+  const { isUnnamed, ...lanes } = decodeLanes(note, routing);
+  expect(isUnnamed !== undefined).toBe(version === 3);
+  expect(lanes).toEqual({
     main: { position: 10, progress: TODAYS },
     parked: new Map([
       ['held', { position: 2, progress: TODAYS }],
@@ -69,7 +71,6 @@ test.each([
     ]),
     ahead: new Map([['back', 11]]),
     paced: new Set(['slow']),
-    isUnnamed: version === 3 ? expect.any(Function) : undefined,
     routing,
   });
 });
