@@ -481,7 +481,7 @@ export const COMMAND = stored('Command', 'cfb0701831f0c5fb', {
   tenant: string,
   /** Value of the cluster label. */
   cluster: string,
-  /** failover, pin or release. Readers must tolerate other values. */
+  /** failover, pin, release or retire, or from a migration dismiss-pair or dismiss-agent. */
   command: string,
   /** The replica to elect, or null for release. */
   replica: nullable(string),

@@ -26,7 +26,10 @@ export type OperatorCommand =
   /** Removes the pin. */
   | { readonly kind: 'release' }
   /** Forgets a silent cluster now. */
-  | { readonly kind: 'retire' };
+  | { readonly kind: 'retire' }
+  /** Says that the cluster's pair, or its single agent, goes on under another name. Nobody misses it under this one. */
+  | { readonly kind: 'dismiss-pair' }
+  | { readonly kind: 'dismiss-agent' };
 
 /** Metrics, logs and the `elections` topic use these reasons verbatim. */
 type AcceptReason = 'elected' | 'first-seen' | 'failover' | 'score';
@@ -153,7 +156,7 @@ export interface CommandResult {
  */
 export function applyOperatorCommand(
   state: ClusterState | undefined,
-  command: Exclude<OperatorCommand, { readonly kind: 'retire' }>,
+  command: Extract<OperatorCommand, { readonly kind: 'failover' | 'pin' | 'release' }>,
   timestampMs: number,
 ): CommandResult {
   if (state?.kind !== 'elected') return { outcome: 'no-cluster', state };

@@ -174,6 +174,8 @@ export class ElectionTable {
     heldMs = 0,
   ): CommandResult {
     if (command.kind === 'retire') return this.#retire(clusterId, heldMs);
+    if (command.kind === 'dismiss-pair') return this.dismissSenders(clusterId);
+    if (command.kind === 'dismiss-agent') return { outcome: 'no-cluster', state: this.get(clusterId) };
     const result = applyOperatorCommand(this.#entries.get(clusterId)?.state, command, this.#nowMs);
     if (result.state !== undefined) this.#put({ tenant, clusterId, state: result.state });
     return result;

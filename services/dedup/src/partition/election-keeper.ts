@@ -53,7 +53,7 @@ export interface ElectionFollower {
   /** Runs when such a pair has been dismissed, or one with guests has been retired. */
   left?(change: ClusterChange): void;
   /** The clusters of this partition that have no election. */
-  readonly agents?: Pick<AgentKeeper, 'size' | 'look' | 'retire' | 'silences'>;
+  readonly agents?: Pick<AgentKeeper, 'size' | 'look' | 'retire' | 'dismiss' | 'silences'>;
   /** Runs once new settings apply and all clusters are stored under them. */
   configured?(record: LogRecord, transaction: Transaction): void;
   /** Runs once the clock has been set back to a record's time, before that record is processed. */
@@ -216,11 +216,14 @@ export class ElectionKeeper {
     return { ...name, state, failoverTimeoutMs, verdicts, unheardMs, ...this.#follower.stateOf(clusterId) };
   }
 
-  #dismiss(change: ClusterChange, reason: Departure): void {
+  #writeDismissal(change: ClusterChange, result: CommandResult): void {
     this.#follower.left?.(change);
-    const result = this.state.elections.dismissSenders(change.clusterId);
     if (result.state?.kind === 'vacant') this.store(change.clusterId, change.offset, change.transaction);
     else this.apply(change, result);
+  }
+
+  #dismiss(change: ClusterChange, reason: Departure): void {
+    this.#writeDismissal(change, this.state.elections.dismissSenders(change.clusterId));
     change.transaction.afterCommit(() =>
       this.#context.logger.info({ ...change.name, reason }, 'a silent pair is not missed'),
     );
@@ -275,13 +278,15 @@ export class ElectionKeeper {
     const before = state.elections.get(clusterId);
     const heldMs = state.activeSettings.current.seamWindowMs + QUEUES_APART_MS;
     const result = state.elections.applyOperatorCommand({ tenant, clusterId }, command, heldMs);
-    const ofAgent =
-      command.kind === 'retire' ? this.#follower.agents?.retire(clusterId, heldMs, transaction) : undefined;
+    const { agents } = this.#follower;
+    let ofAgent: CommandResult['outcome'] | undefined;
+    if (command.kind === 'retire') ofAgent = agents?.retire(clusterId, heldMs, transaction);
+    else if (command.kind === 'dismiss-agent') ofAgent = agents?.dismiss(clusterId, transaction);
     // A name may be that of a pair and of an agent, of which only one is silent.
     const outcome = result.outcome === 'retired' ? result.outcome : (ofAgent ?? result.outcome);
-    // A name with recent guests keeps its election, but no further guest may come to tell the rules.
-    if (result.outcome === 'retired' && result.state !== undefined) this.#follower.left?.(change);
-    this.apply(change, result);
+    // Such a name keeps its election, but no further record may come to tell the rules.
+    if (result.outcome === 'retired' && result.state !== undefined) this.#writeDismissal(change, result);
+    else this.apply(change, result);
     if (result.outcome === 'retired' && before !== undefined && result.state === undefined) {
       if (before.kind === 'elected') this.#vacate(change, before.epoch, before.replica);
       this.#forget(change, before.epoch, 'retired');

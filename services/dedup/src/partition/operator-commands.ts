@@ -15,14 +15,15 @@ export function readCommand(record: Pick<LogRecord, 'value' | 'headers'>): Recei
   if (!decoded.ok) return decoded.problem;
   const stored = decoded.value;
   const { command: kind, replica } = stored;
-  if (kind === 'release' || kind === 'retire') return { stored, command: { kind } };
+  if (kind === 'release' || kind === 'retire' || kind === 'dismiss-pair' || kind === 'dismiss-agent')
+    return { stored, command: { kind } };
   if (kind !== 'failover' && kind !== 'pin') return `unknown command ${JSON.stringify(kind)}`;
   if (replica === null || replica === '') return `command ${kind} names no replica`;
   return { stored, command: { kind, replica } };
 }
 
 /**
- * Encodes a command that only moves log time on. No cluster has an empty name, so no version changes anything for it,
+ * Encodes a command that only moves log time on. No cluster has an empty name, so it changes nothing,
  * and unlike an empty request it is valid in `heartbeats` too.
  */
 export function sweepCommand(atMs: number): Pick<OutgoingRecord, 'key' | 'value' | 'headers'> {

@@ -108,6 +108,14 @@ export class AgentKeeper {
     return 'retired';
   }
 
+  /** Ends an agent that goes on under another name. Returns `undefined` if the cluster has none. */
+  dismiss(clusterId: string, transaction: Transaction): 'retired' | undefined {
+    const entry = this.#entries.get(clusterId);
+    if (entry === undefined) return undefined;
+    this.#end(entry, 'ended', transaction);
+    return 'retired';
+  }
+
   stateOf({ tenant, cluster }: ClusterName): AgentState | undefined {
     return this.#entries.get(clusterIdOf(tenant, cluster))?.state;
   }

@@ -1,5 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
-import { commandRecord, electionRecord, isSettings, rejectRecord } from '@tandem/records';
+import {
+  agentRecord,
+  clusterRecord,
+  commandRecord,
+  electionRecord,
+  encodeSamplesNote,
+  isSettings,
+  rejectRecord,
+  unpairedKey,
+} from '@tandem/records';
 import { createMetrics } from '@tandem/runtime/telemetry';
 
 import { command } from '../support/command.ts';
@@ -9,6 +18,7 @@ import {
   isSettled,
   recordOf,
   runToEnd,
+  T0,
   type TestRequest,
   TOPICS,
   waitFor,
@@ -93,6 +103,27 @@ describe('operator commands', () => {
     ]);
     expect(await degradedAfter(request('a', 32))).toEqual([]);
     await service.stop();
+  });
+
+  test('a pair that has been dismissed is not missed, although it has only just sent', async () => {
+    const hasSenders = async (...records: readonly TestRecord[]): Promise<unknown> => {
+      const { storage } = await runDedup([request('a', 0), request('b', 1), ...records]);
+      return storage
+        .records(TOPICS.clusters)
+        .map((record) => clusterRecord.decode(record))
+        .findLast(({ ok }) => ok);
+    };
+    expect(await hasSenders(command(2, 'dismiss-agent', null))).toMatchObject({ value: { hasSenders: true } });
+    expect(await hasSenders(command(2, 'dismiss-pair', null))).toMatchObject({ value: { hasSenders: false } });
+  });
+
+  test('an agent that has been dismissed ends', async () => {
+    const note = encodeSamplesNote({ tenant: 't', agent: 'c', agentNews: 'up', receivedAtMs: T0 });
+    const up = { timestampMs: T0, key: unpairedKey('t', 0), ...note };
+    const { storage, outcomes } = await runDedup([up, command(2, 'dismiss-agent', null)]);
+    expect(outcomes).toMatchObject([{ outcome: 'retired' }]);
+    const stored = storage.records(TOPICS.clusters).findLast(({ headers }) => agentRecord.is(headers));
+    expect(stored && agentRecord.decode(stored)).toMatchObject({ value: { standing: 'ended' } });
   });
 
   test('commands without effect are recorded too', async () => {
