@@ -18,13 +18,11 @@ import { scrapedSamples, storedSamples } from '../../harness/stage/query.ts';
 import { clusterStatus, metric, untilElected, untilSeen } from '../../harness/stage/tandem-api.ts';
 import { describePhases } from './phases.ts';
 
-/** One pair writes as three clusters: with default fills, with `fill_up: any`, and without fills. */
+/** One pair writes as two clusters: with fills and without. */
 const FILLED = 'filled';
-const FILLED_ANY = 'filled-any';
 const UNFILLED = 'unfilled';
 const CLUSTERS = [
   { cluster: FILLED, tenant: 'one' },
-  { cluster: FILLED_ANY, tenant: 'one' },
   { cluster: UNFILLED, tenant: 'two' },
 ];
 const DEFAULT_TENANT = 'anonymous';
@@ -74,7 +72,7 @@ export function describeFills(scenarios: readonly FillScenario[]): void {
         play: expectWhole,
       },
       {
-        title: 'up is 0 while the elected replica is blocked, but never with fill_up: any',
+        title: 'up is 0 while the elected replica is blocked',
         play: expectUp,
       },
       {
@@ -106,7 +104,7 @@ class FillRun {
   async begin(): Promise<void> {
     this.#stage = await launchStage(this.#scenario);
     this.completeMs = Date.now();
-    await untilArrived(this.#stage, this.completeMs + OBSERVE_MS, [FILLED, FILLED_ANY, UNFILLED]);
+    await untilArrived(this.#stage, this.completeMs + OBSERVE_MS, [FILLED, UNFILLED]);
   }
 
   async end(): Promise<void> {
@@ -134,49 +132,35 @@ class FillRun {
 async function refuseElected(run: FillRun): Promise<void> {
   run.refusedMs = Date.now();
   run.stage.guarded.refuse('a');
-  await untilArrived(run.stage, run.refusedMs + REFUSED_MS, [FILLED, FILLED_ANY]);
+  await untilArrived(run.stage, run.refusedMs + REFUSED_MS, [FILLED]);
   const { url } = run.stage.tandem;
-  for (const cluster of [FILLED, FILLED_ANY]) {
-    const status = await clusterStatus(url, cluster);
-    expect(status).toMatchObject({ epoch: 1, elected: { replica: 'a' }, fill: { standby: 'b', targets: 1 } });
-  }
-  expect(await clusterStatus(url, UNFILLED)).not.toHaveProperty('fill');
+  expect(await clusterStatus(url, FILLED)).toMatchObject({ epoch: 1, elected: { replica: 'a' } });
   expect(await metric(url, 'tandem_dedup_filled_samples_total')).toBeGreaterThan(0);
 }
 
 async function serveAgain(run: FillRun): Promise<void> {
   run.servedMs = Date.now();
   run.stage.guarded.serve();
-  const { url } = run.stage.tandem;
-  const isOpen = async (cluster: string): Promise<boolean> => (await clusterStatus(url, cluster))?.fill !== undefined;
-  await until(async () => !(await isOpen(FILLED)) && !(await isOpen(FILLED_ANY)), {
-    what: 'the fills to end',
-    intervalMs: 200,
-  });
-  await untilArrived(run.stage, Date.now() + OBSERVE_MS, [FILLED, FILLED_ANY, UNFILLED]);
-  for (const cluster of [FILLED, FILLED_ANY]) {
-    const during = { fromMs: run.refusedMs + SPACING_MS, toMs: run.servedMs - SCRAPE_TIMEOUT_MS };
-    expect(new Set(run.readerOf(cluster, during))).toEqual(new Set([READERS['b']]));
-    const after = { fromMs: run.servedMs + 2 * SPACING_MS, toMs: Infinity };
-    expect(new Set(run.readerOf(cluster, after))).toEqual(new Set([READERS['a']]));
-  }
+  await untilArrived(run.stage, Date.now() + 2 * SPACING_MS + OBSERVE_MS, [FILLED, UNFILLED]);
+  const during = { fromMs: run.refusedMs + SPACING_MS, toMs: run.servedMs - SCRAPE_TIMEOUT_MS };
+  expect(new Set(run.readerOf(FILLED, during))).toEqual(new Set([READERS['b']]));
+  const after = { fromMs: run.servedMs + 2 * SPACING_MS, toMs: Infinity };
+  expect(new Set(run.readerOf(FILLED, after))).toEqual(new Set([READERS['a']]));
 }
 
 async function expectWhole(run: FillRun): Promise<void> {
   const { a, b, store, recorder } = run.stage;
   const ofA = await scrapedSamples(a.url, JOB);
   const ofB = await scrapedSamples(b.url, JOB);
-  for (const cluster of [FILLED, FILLED_ANY]) {
-    const bounds = { spacingMs: SPACING_MS, replicas: [within(ofTarget(ofB), run.span())] };
-    expect(seamFaults(run.copy(cluster), bounds)).toEqual([]);
-    await untilPasses('whole series in the store', async () => {
-      const stored = within(ofTarget(await storedSamples(store.url, cluster)), run.span());
-      expect(seamFaults(stored, bounds)).toEqual([]);
-    });
-    const { unexpected, otherValue, twice } = compare(run.copy(cluster), both(ofA, ofB));
-    expect({ unexpected, otherValue, twice }).toEqual({ unexpected: [], otherValue: [], twice: [] });
-    expect(markersOf(recorder, cluster)).toEqual([]);
-  }
+  const bounds = { spacingMs: SPACING_MS, replicas: [within(ofTarget(ofB), run.span())] };
+  expect(seamFaults(run.copy(FILLED), bounds)).toEqual([]);
+  await untilPasses('whole series in the store', async () => {
+    const stored = within(ofTarget(await storedSamples(store.url, FILLED)), run.span());
+    expect(seamFaults(stored, bounds)).toEqual([]);
+  });
+  const { unexpected, otherValue, twice } = compare(run.copy(FILLED), both(ofA, ofB));
+  expect({ unexpected, otherValue, twice }).toEqual({ unexpected: [], otherValue: [], twice: [] });
+  expect(markersOf(recorder, FILLED)).toEqual([]);
   expect(recorder.disorder).toEqual([]);
   // The healthy target's samples come from the elected replica throughout.
   const ofHealthy = (samples: Samples): Samples => within(ofTarget(samples, 'healthy'), run.span());
@@ -189,7 +173,6 @@ async function expectUp(run: FillRun): Promise<void> {
   const upOf = (samples: Samples): readonly number[] => valuesOf(within(samples, run.span()), isUp);
   expect(upOf(run.stage.recorder.samples(FILLED))).toEqual(upOf(await scrapedSamples(run.stage.a.url, JOB)));
   expect(upOf(run.stage.recorder.samples(FILLED)).filter((up) => up === 0).length).toBeGreaterThan(1);
-  expect(new Set(upOf(run.stage.recorder.samples(FILLED_ANY)))).toEqual(new Set([1]));
 }
 
 async function expectGap(run: FillRun): Promise<void> {
@@ -211,16 +194,14 @@ async function expectGap(run: FillRun): Promise<void> {
 async function refuseBoth(run: FillRun): Promise<void> {
   const { guarded, recorder } = run.stage;
   guarded.refuse('a', 'b');
-  await until(() => [FILLED, FILLED_ANY].every((cluster) => markersOf(recorder, cluster).length > 0), {
+  await until(() => markersOf(recorder, FILLED).length > 0, {
     what: 'the series to end',
   });
   guarded.serve();
-  await untilArrived(run.stage, Date.now() + OBSERVE_MS, [FILLED, FILLED_ANY, UNFILLED]);
-  for (const cluster of [FILLED, FILLED_ANY]) {
-    const markers = markersOf(recorder, cluster);
-    expect(markers.map(([series]) => series).toSorted()).toEqual([...run.copy(cluster).keys()].toSorted());
-    expect(markers.filter(([, times]) => times.length !== 1)).toEqual([]);
-  }
+  await untilArrived(run.stage, Date.now() + OBSERVE_MS, [FILLED, UNFILLED]);
+  const markers = markersOf(recorder, FILLED);
+  expect(markers.map(([series]) => series).toSorted()).toEqual([...run.copy(FILLED).keys()].toSorted());
+  expect(markers.filter(([, times]) => times.length !== 1)).toEqual([]);
   expect(recorder.disorder).toEqual([]);
 }
 
@@ -265,9 +246,7 @@ function configOf({ writeUrl }: VictoriaMetricsPeer, recorder: Recorder): string
 stream: { encoding: compact }
 dedup:
   overrides:
-    - { tenant: one, cluster: ${FILLED_ANY}, fill_up: any }
     - { tenant: two, fill: false }
-    - { tenant: ${DEFAULT_TENANT}, cluster: ${FILLED_ANY}, fill_up: any }
     - { tenant: ${DEFAULT_TENANT}, cluster: ${UNFILLED}, fill: false }
 forward:
   targets:

@@ -38,7 +38,7 @@ groups:
 function configOf(store: Recorder): string {
   return JSON.stringify({
     stream: { partitions: 2, spread: [{ cluster: 'spread', shards: 2 }] },
-    dedup: { update_timeout: '3s', update_timeout_jitter: '0s', failover_timeout: '10s', seam_window: '15s' },
+    dedup: { update_timeout: '3s', update_timeout_jitter: '0s', failover_timeout: '10s' },
     rollup: { rule_files: ['rules.yml'], alerting: { enabled: true, silent_cluster: { after: '15s' } } },
     forward: { targets: [{ name: 'store', url: store.writeUrl }] },
     alerts: { config_file: 'alertmanager.yml' },

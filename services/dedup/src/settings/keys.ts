@@ -1,5 +1,5 @@
 import { compileAnchored } from '@tandem/prometheus/series';
-import { derived, duration, durationOr, section, size, unlisted } from '@tandem/runtime/config';
+import { derived, duration, durationOr, section, size } from '@tandem/runtime/config';
 import { z } from 'zod';
 
 import { DEFAULT_LABELS, presetOf, refuseConflicts } from './labels.ts';
@@ -26,7 +26,6 @@ const extraLabels = (): z.ZodArray<z.ZodString> =>
   });
 
 const preset = z.enum(['prometheus-operator']).optional();
-const fillUp = z.enum(['leader', 'any']);
 const outOfOrderRule = z.enum(['drop', 'pass']);
 
 /** These keys identify or count clusters, so they cannot be set for a single cluster. */
@@ -55,8 +54,6 @@ const override = z
     max_clusters: z.int().min(0).optional().describe('Overrides dedup.max_clusters, for a whole tenant only.'),
     handover: z.boolean().optional().describe('Overrides dedup.handover.'),
     fill: z.boolean().optional().describe('Overrides dedup.fill.'),
-    fill_up: fillUp.optional().describe('Overrides dedup.fill_up.'),
-    fill_new_targets: z.boolean().optional().describe('Overrides dedup.fill_new_targets.'),
     out_of_order: outOfOrderRule.optional().describe('Overrides dedup.out_of_order.'),
   })
   .superRefine((own, context) => {
@@ -102,7 +99,7 @@ export const writtenSection = section({
   failover_timeout: durationOr('auto')
     .prefault('30s')
     .describe(
-      'The log time for which the elected replica may be silent before another is elected. auto uses twice the longest usual gap between its records, and 30s until there is enough data.',
+      'The log time for which the elected replica may be silent before another is elected. auto uses twice its usual pause between requests, and 30s until that is known.',
     ),
   failover_timeout_min: duration({ min: '1s' }).prefault('10s').describe('The lower bound for failover_timeout: auto.'),
   failover_timeout_max: duration({ min: '1s' }).prefault('5m').describe('The upper bound for failover_timeout: auto.'),
@@ -160,19 +157,13 @@ export const writtenSection = section({
     .describe(
       'Whether a live elected replica is replaced by a standby that has fresher samples, more samples or more targets up.',
     ),
-  handover_margin: unlisted(
-    z.number().default(0.25).describe('The lead in score (0 to 1) that a standby needs for a handover.'),
-  ),
-  handover_after: unlisted(
-    duration({ min: '15s', max: '1h' })
-      .prefault('1m')
-      .describe('The time for which the standby must keep that lead, in steps of 15s.'),
-  ),
-  handover_cool_down: unlisted(
-    duration()
-      .prefault('10m')
-      .describe('The minimum time from an automatic or manual handover to the next automatic one.'),
-  ),
+  handover_margin: z.number().default(0.25).describe('The lead in score (0 to 1) that a standby needs for a handover.'),
+  handover_after: duration({ min: '15s', max: '1h' })
+    .prefault('1m')
+    .describe('The time for which the standby must keep that lead, in steps of 15s.'),
+  handover_cool_down: duration()
+    .prefault('10m')
+    .describe('The minimum time from an automatic or manual handover to the next automatic one.'),
   overrides: overrideList
     .default([])
     .describe("Settings for individual tenants and clusters. A cluster's override wins over its tenant's."),
@@ -180,62 +171,41 @@ export const writtenSection = section({
     .boolean()
     .default(true)
     .describe(
-      'Whether a scrape that the elected replica misses, for whatever reason, is filled from a standby. Without it, only the samples of the elected replica are used.',
+      'Whether a standby fills in while the elected replica is silent or cannot reach a target, and at an election. Without it, only the samples of the elected replica are used.',
     ),
-  fill_up: fillUp
-    .default('leader')
+  replay_window: duration({ min: '1s' })
+    .prefault('2m')
     .describe(
-      "Selects the up series of a filled target. leader emits the elected replica's, which is 0. any emits the standby's instead, so it is 1 while either replica reaches the target. The scrape_* series always come from the elected replica.",
+      'The least span of the deduped topic that is read when a partition is taken over. Older samples are looked up on demand.',
     ),
-  fill_new_targets: z
-    .boolean()
-    .default(false)
-    .describe(
-      'Whether a standby may add a scrape target that the elected replica does not have. Set it only if both would read the same counters from every target, which is not so for one on localhost.',
-    ),
-  replay_window: unlisted(
-    duration({ min: '1s' })
-      .prefault('2m')
-      .describe(
-        'The least span of the deduped topic that is read when a partition is taken over. Older samples are looked up on demand.',
-      ),
-  ),
-  seam_window: derived(duration({ max: '1h' }), '2m').describe(
-    "How far back a standby's scrapes may fill a hole. If you set it, samples also wait that long for a standby that is silent or behind. 0s turns fills off, so a failover leaves a hole.",
-  ),
   out_of_order: outOfOrderRule
     .default('pass')
     .describe(
       'The treatment of samples that come too late to be put in order, but are not repeats. pass forwards them, so that each store decides. drop puts them in rejects.',
     ),
-  watermark_delay: derived(duration({ min: '10s', max: '1h' }), '70s').describe(
-    "The distance by which watermarks in the deduped topic trail the newest samples. Allow 10s for the senders' shards plus the slowest scrape interval, so that watermarks wait for a failover.",
-  ),
-  watermark_early: unlisted(
-    derived(z.boolean(), 'true').describe(
-      'Whether a rule group runs ahead of the watermark as soon as its senders have shown that its samples are complete. The default is false if watermark_delay is set.',
+  watermark_delay: duration({ min: '10s', max: '1h' })
+    .prefault('70s')
+    .describe(
+      "The distance by which watermarks in the deduped topic trail the newest samples. Allow 10s for the senders' shards plus the slowest scrape interval, so that watermarks wait for a failover.",
     ),
-  ),
   watermark_patience: duration({ min: '10s', max: '1d' })
     .prefault('2m')
     .describe(
       "The time for which a silent cluster holds back its partition's watermark. It should be longer than a failover takes.",
     ),
-  commit_interval: unlisted(
-    duration({ min: '1ms', max: '10s' })
-      .prefault('100ms')
-      .describe(
-        'The time for which input is collected into one transaction. Any but the default makes commit_spacing default to 0s.',
-      ),
-  ),
+  commit_interval: duration({ min: '1ms', max: '10s' })
+    .prefault('100ms')
+    .describe(
+      'The time for which input is collected into one transaction. Any but the default makes commit_spacing default to 0s.',
+    ),
   commit_spacing: duration({ max: '5s' })
     .optional()
     .describe(
       'Under a steady load, partitions rest between transactions and commit together, at most this far apart. That saves CPU and delays samples by up to this time. The default is 500ms, and 0s means no rest.',
     ),
-  commit_bytes: unlisted(
-    size({ min: '64KiB', max: '64MiB' }).prefault('4MiB').describe('The maximum input size of one transaction.'),
-  ),
+  commit_bytes: size({ min: '64KiB', max: '64MiB' })
+    .prefault('4MiB')
+    .describe('The maximum input size of one transaction.'),
   // The audit runs beside dedup, and takes no part in its decisions.
   audit: z
     .boolean()

@@ -18,19 +18,12 @@ import { labelNamesOf, labelProblems, refuseConflicts } from './labels.ts';
 import { type DedupSettings, DEFAULT_SEAM_WINDOW_MS } from './settings.ts';
 
 type Written = z.output<typeof writtenSection>;
-type Complete = Written &
-  ReturnType<typeof labelNamesOf> &
-  ReturnType<typeof updateTimeoutsOf> & { watermark_delay: number; watermark_early: boolean };
-
-const DEFAULT_WATERMARK_DELAY_MS = 70_000;
+type Complete = Written & ReturnType<typeof labelNamesOf> & ReturnType<typeof updateTimeoutsOf>;
 
 function complete(written: Written): Complete {
   const filledIn = { ...labelNamesOf(written), ...updateTimeoutsOf(written) };
-  // A delay that is set holds for every rule, unless early evaluations are asked for as well.
-  const { watermark_delay: delayMs, watermark_early = delayMs === undefined } = written;
-  const watermark_delay = delayMs ?? DEFAULT_WATERMARK_DELAY_MS;
   // The first spread keeps these keys at the top of the printed section.
-  return { ...filledIn, ...written, ...filledIn, watermark_delay, watermark_early };
+  return { ...filledIn, ...written, ...filledIn };
 }
 
 /** Fills in the update timeout and its jitter. They get their defaults, or less to fit the shortest failover timeout. */
@@ -84,11 +77,6 @@ export const dedupSection = writtenSection.superRefine(refuseContradictions).tra
 /** The parsed section, with durations in ms and sizes in bytes. */
 export type DedupConfig = ConfigOf<typeof dedupSection>;
 
-/** Returns the window in ms. The section leaves it unset, because one that is set also makes samples wait. */
-export function seamWindowOf(config: { readonly seam_window?: number | undefined }): number {
-  return config.seam_window ?? DEFAULT_SEAM_WINDOW_MS;
-}
-
 export interface DedupEnvironment {
   /** Prefix of topics and groups, `tandem.` by default. */
   readonly prefix: string;
@@ -106,15 +94,10 @@ export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupE
     group: `${environment.prefix}dedup`,
     elections,
     overrides: electionOverrides(config),
-    fill: { enabled: config.fill, up: config.fill_up, ...(config.fill_new_targets && { newTargets: true }) },
-    fillOverrides: config.overrides.map(({ fill: enabled, fill_up: up, fill_new_targets: newTargets, ...own }) => ({
-      ...scopeOf(own),
-      settings: {
-        ...(enabled !== undefined && { enabled }),
-        ...(up !== undefined && { up }),
-        ...(newTargets !== undefined && { newTargets }),
-      },
-    })),
+    fill: { enabled: config.fill, up: 'leader' },
+    fillOverrides: config.overrides.flatMap(({ fill: enabled, ...own }) =>
+      enabled === undefined ? [] : { ...scopeOf(own), settings: { enabled } },
+    ),
     outOfOrder: {
       rule: config.out_of_order,
       overrides: config.overrides.flatMap(({ out_of_order: rule, ...own }) => (rule ? { ...scopeOf(own), rule } : [])),
@@ -125,8 +108,7 @@ export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupE
     ...(config.names.clusters.length + config.names.labels.length > 0 && { roleOf: rolesOf(config.names) }),
     replicaLabel: config.replica_label,
     replayWindowMs: config.replay_window,
-    seamWindowMs: seamWindowOf(config),
-    ...(config.seam_window === DEFAULT_SEAM_WINDOW_MS && { isDefaultWindowChosen: true }),
+    seamWindowMs: DEFAULT_SEAM_WINDOW_MS,
     commitIntervalMs: config.commit_interval,
     // Whoever has chosen an interval has chosen a delay.
     commitSpacingMs: config.commit_spacing ?? (config.commit_interval === 100 ? 500 : 0),

@@ -123,16 +123,22 @@ describe('configuration', () => {
     expect(labelsOfTenants(dedupSection.parse({ overrides: [{ tenant: 't', labels }] }))('t')).toMatchObject(operator);
   });
 
-  test('a standby adds targets where the operator has said so, and that survives the log', () => {
-    const config = dedupSection.parse({
-      fill_new_targets: true,
-      overrides: [{ cluster: 'own', fill_new_targets: false }],
-    });
+  test('fills can be turned off for a cluster, and that survives the log', () => {
+    const config = dedupSection.parse({ overrides: [{ cluster: 'own', fill: false }] });
     const read = readSettings(settingsDocument(dedupSettings(config, ENVIRONMENT)).json);
     if (typeof read === 'string') throw new Error(read);
-    const adds = (cluster: string): boolean | undefined =>
-      fillSettingsResolver(read)('anonymous', clusterIdOf('anonymous', cluster)).newTargets;
-    expect(['shared', 'own'].map(adds)).toEqual([true, false]);
+    const fills = (cluster: string): boolean =>
+      fillSettingsResolver(read)('anonymous', clusterIdOf('anonymous', cluster)).enabled;
+    expect(['shared', 'own'].map(fills)).toEqual([true, false]);
+  });
+
+  test.each([
+    ['seam_window', { seam_window: '2m' }],
+    ['fill_up', { fill_up: 'any' }],
+    ['fill_new_targets', { overrides: [{ fill_new_targets: true }] }],
+    ['watermark_early', { watermark_early: false }],
+  ])('%s is refused by its name', (key, config) => {
+    expect(dedupSection.safeParse(config).error?.message).toContain(key);
   });
 
   test('the jitter may equal the update timeout', () => {
@@ -209,21 +215,6 @@ describe('configuration', () => {
       { clusterLabel: 'cluster', replicaLabel: 'prometheus_replica' },
     ]);
     expect(settingsDocument(dedupSettings(config, ENVIRONMENT)).json).not.toMatch(/site|ruler|zone/u);
-  });
-
-  test('the settings record has no keys unknown to the previous version', () => {
-    const own = { tenant: 'b', cluster_label: 'k8s_cluster', replica_label: 'prometheus_replica' };
-    const { json } = settingsDocument(dedupSettings(dedupSection.parse({ overrides: [own] }), ENVIRONMENT));
-    expect(Object.keys(JSON.parse(json) as object)).toEqual([
-      'elections',
-      'fill',
-      'fillOverrides',
-      'outOfOrder',
-      'overrides',
-      'replicaLabel',
-      'seamWindowMs',
-    ]);
-    expect(json).not.toContain('prometheus_replica');
   });
 
   test('update timeout, jitter and a second fit into the failover timeout', () => {

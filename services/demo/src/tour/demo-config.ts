@@ -8,8 +8,6 @@ export const LOOPBACK = '127.0.0.1';
 const QUICK_DEDUP = {
   /** No configuration file may set so short a delay. The demo's replicas send each scrape whole and at once. */
   watermark_delay: 200,
-  /** Two scrape intervals. Rules wait this long at most for a hole to be filled. */
-  seam_window: 2000,
 };
 
 export interface DemoConfig {

@@ -1,4 +1,3 @@
-import { seamWindowOf } from '@tandem/dedup/config';
 import {
   type LogRecord,
   type OutgoingRecord,
@@ -48,8 +47,10 @@ interface CarryOptions {
   readonly signal: AbortSignal;
 }
 
-/** Added to the seam window to cover a failover and the lookback to a series' last scrape. */
+/** The lookback to a series' last scrape. */
 const MARGIN_MS = 300_000;
+/** This much of `samples` covers a failover and that lookback. */
+const INPUT_REACH_MS = 120_000 + MARGIN_MS;
 const BATCH_BYTES = 4_194_304;
 
 /** Returns the clusters that the next list divides otherwise than they are divided now. */
@@ -85,8 +86,8 @@ export async function carryCluster(move: MovedCluster, options: CarryOptions): P
   const { from, to, nameOf, config, partitions, unsealedMs, signal } = options;
   const prefix = config.stream.kafka.topic_prefix;
   for (const [id, reachMs] of [
-    ['deduped', outputReachMs(config, unsealedMs)],
-    ['samples', seamWindowOf(config.dedup) + MARGIN_MS],
+    ['deduped', outputReachMs(unsealedMs)],
+    ['samples', INPUT_REACH_MS],
   ] as const) {
     const source = { topic: topicName(prefix, id), fromMs: Date.now() - reachMs, signal };
     const keys = keysOf(move, move.after);
@@ -110,8 +111,8 @@ export async function carryCluster(move: MovedCluster, options: CarryOptions): P
 }
 
 /** `deduped` is copied from further back than `samples`, because a series without emitted history would count as new. */
-export function outputReachMs({ dedup }: TopicsConfig, unsealedMs: number): number {
-  return Math.max(2 * (seamWindowOf(dedup) + MARGIN_MS), unsealedMs + MARGIN_MS);
+export function outputReachMs(unsealedMs: number): number {
+  return Math.max(2 * INPUT_REACH_MS, unsealedMs + MARGIN_MS);
 }
 
 function updateNewest(highs: Map<string, number>, headers: RecordHeaders): void {

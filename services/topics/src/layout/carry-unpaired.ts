@@ -80,7 +80,7 @@ export async function carryUnpaired(
 
 function sourceOf({ config, unsealedMs = 0, signal }: UnpairedOptions): KeysToRead {
   const topic = topicName(config.stream.kafka.topic_prefix, 'deduped');
-  return { topic, fromMs: Date.now() - outputReachMs(config, unsealedMs), signal };
+  return { topic, fromMs: Date.now() - outputReachMs(unsealedMs), signal };
 }
 
 /** Divides a record as ingest will. An unreadable one has no parts, and rollup has skipped it too. */

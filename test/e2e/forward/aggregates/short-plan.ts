@@ -20,7 +20,7 @@ export const SHORT_PLAN: Plan = {
     { name: 'kill -9', faultMs: 2000, lastsMs: 0 },
     { name: 'calm', faultMs: 0, lastsMs: 16_000 },
   ],
-  dedup: { failover_timeout: '4s', watermark_delay: '10s', seam_window: '8s' },
+  dedup: { failover_timeout: '4s', watermark_delay: '10s' },
   queue: { ...FAST_QUEUE, max_backoff: '500ms' },
   metadata: { send_interval: '2s' },
 };

@@ -1,5 +1,4 @@
 // Says who still needs which records. The embedded log and the trimming of Kafka's topics remove the others.
-import { seamWindowOf } from '@tandem/dedup/config';
 import {
   aggregatorGroup,
   decodeRegistry,
@@ -45,7 +44,6 @@ export function needsOf(readers: Readers): Needs {
   return (topic, known, share, progressOf) => {
     const [, name = topic, version = '0'] = /^(.*)\.v(\d+)$/u.exec(topic) ?? [];
     const config = readers.current();
-    const seamMs = seamWindowOf(config.dedup);
     const replayMs = config.dedup.replay_window;
     const running = known.filter(({ hasMembers }) => hasMembers).map(({ group }) => group);
     // Only forward's process can tell a removed consumer from one that its own configuration merely leaves out.
@@ -79,14 +77,14 @@ export function needsOf(readers: Readers): Needs {
     const id = name.startsWith(prefix) ? name.slice(prefix.length) : '';
     switch (id) {
       case 'samples':
-        return held([dedup.group], HISTORY_MS + seamMs);
+        return held([dedup.group], HISTORY_MS + MARGIN_MS);
       case 'heartbeats':
         return held([electorGroup(dedup)], MARGIN_MS);
       case 'deduped': {
         const groups = [...targets, ...rollup('rollup'), ...others];
         // Forward may be yet to start, with targets that this process has never heard of.
         if (groups.length === 0 && !services.includes('forward')) groups.push(`${prefix}forward`);
-        return held(groups, Math.max(HISTORY_MS + seamMs, replayMs, rulesMs));
+        return held(groups, Math.max(HISTORY_MS + MARGIN_MS, replayMs, rulesMs));
       }
       case 'partials':
         return held([...rollup('rollup-merge'), ...others], 0);

@@ -123,11 +123,6 @@ describe('tandem help configuration', () => {
     expect(tooWide(help)).toEqual([]);
   });
 
-  test('leaves an unlisted key out of its section, and explains it when it is asked for', () => {
-    expect(configurationHelp('dedup')).not.toContain('dedup.commit_bytes');
-    expect(configurationHelp('dedup.commit_bytes')).toContain('TANDEM_DEDUP_COMMIT_BYTES');
-  });
-
   test.each([
     ['dedup.failover_timeout', ['dedup.failover_timeout']],
     ['dedup.failover-timeout', ['dedup.failover_timeout']],

@@ -91,7 +91,7 @@ test.each<[string, string, Situation, readonly string[] | undefined]>([
 
 // prettier-ignore
 test.each<[string, string, Situation, number]>([
-  ['the seam and the audit', 'samples', { config: 'dedup: { seam_window: 10m }' }, 30],
+  ['the merge and the audit', 'samples', {}, 22],
   ['a takeover', 'deduped', { config: 'dedup: { replay_window: 45m }' }, 45],
   ['the rules that run here', 'deduped', { config: RULES, rulesLookbackMs: () => 40 * MINUTE_MS }, 40],
   ['any rule that may run elsewhere', 'deduped', { config: RULES }, 62],

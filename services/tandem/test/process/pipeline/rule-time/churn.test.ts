@@ -7,7 +7,6 @@ import { Stage } from './stage.ts';
 
 const [ELECTED, STANDBY] = pair('c', 0, targets('x', 5, 0), batched) as [Queue, Queue];
 const BRIEF: Target = { metric: 'y', every: 15, offset: 20 };
-const ADDING = { fill_new_targets: true };
 
 test('the backdated markers of removed targets delay only the groups that select them', async () => {
   const removed = [31, 46, 61].map((from, offset): Target => {
@@ -20,27 +19,6 @@ test('the backdated markers of removed targets delay only the groups that select
     await stage.untilRecorded('ys', 90);
     await expectRight(stage, YS, { from: 5, until: 90, every: EVERY });
     expect(await stage.metrics.render()).not.toContain('tandem_rollup_incomplete_evaluations_total{');
-  });
-});
-
-test.each<[string, Queue, number]>([
-  ['with a marker', { ...STANDBY, targets: [{ ...BRIEF, absent: [31, Infinity] }] }, 60],
-  ['without one', { ...STANDBY, targets: [BRIEF], until: 31 }, 80],
-])('a series that only the standby has, and that ends after one sample %s, is given up', async (_, queue, seconds) => {
-  const stage = stageOf([ELECTED, STANDBY, queue], ADDING);
-  await stage.run(async () => {
-    await stage.passTo(seconds, 5);
-    await within(stage, 'xs', 15)();
-    await expectRight(stage, XS, { from: 5, until: seconds - 15, every: EVERY });
-  });
-});
-
-test('a series that only the standby has is waited for once dedup has seen it', async () => {
-  const stage = stageOf([ELECTED, STANDBY, { ...STANDBY, targets: [{ ...BRIEF, metric: 'x' }] }], ADDING);
-  await stage.run(async () => {
-    await stage.passTo(110, 5);
-    await stage.untilRecorded('xs', 50);
-    await expectRight(stage, XS, { from: 35, until: 50, every: EVERY });
   });
 });
 
