@@ -155,4 +155,3 @@ export {
   SUBQUERY_KIND,
 } from './headers/kinds.ts';
 export { MAX_BODY_BYTES, MAX_RECORD_BYTES } from './sizes.ts';
-export { AGGREGATE_PERIODS, type AggregatePeriod } from './headers/aggregate-periods.ts';

@@ -38,7 +38,7 @@ export function isProvisional(headers: RecordHeaders): boolean {
   return headers[HEADER.kind] === PROVISIONAL_KIND;
 }
 
-/** Marks a body with the aggregates of the target that its header names. `7b0213ac` wrote those to `rollups`. */
+/** Marks a body with the aggregates of the target that its header names. It can be in `rollups` too. */
 export const AGGREGATES_KIND = 'aggregates';
 
 export function isAggregates(headers: RecordHeaders): boolean {

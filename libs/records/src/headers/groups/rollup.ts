@@ -1,4 +1,3 @@
-import { AGGREGATE_PERIODS } from '../aggregate-periods.ts';
 import { group, header } from '../header.ts';
 import { FLAG, type HeaderType, TEXT, TIME } from '../types.ts';
 
@@ -19,11 +18,6 @@ export const ROLLUP_GROUPS = {
       'due-ts',
       TIME,
       'When a snapshot’s evaluation became due, unless it followed an outage or a backlog.',
-    ),
-    aggregated: header(
-      'aggregated',
-      AGGREGATE_PERIODS,
-      'The times for which rollup has computed a store’s aggregates.',
     ),
     wentBack: header(
       'went-back',

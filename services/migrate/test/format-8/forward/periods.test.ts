@@ -64,7 +64,7 @@ async function afterRollup(isOpen: boolean, growsUntil = 170): Promise<Site> {
 async function migrate(site: Site): Promise<void> {
   const config = { ...CONFIG, stream: { ...CONFIG.stream, kafka: { ...CONFIG.stream.kafka, topic_prefix: '' } } };
   const options = { driver: new MemoryLog(site.storage), config, signal: new AbortController().signal };
-  const layout = { version: 0, partitions: PARTITIONS, past: [], spread: [] };
+  const layout = { version: 0, partitions: PARTITIONS, past: [], spread: [], fixedPartitions: {} };
   await Promise.all([schedulesStep.run(contextOf({ ...options, report: () => undefined }, layout)), pass(1000)]);
 }
 
