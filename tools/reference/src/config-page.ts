@@ -1,4 +1,4 @@
-import { type ConfigKey, listedKeys } from '@tandem/runtime/config';
+import { type ConfigKey, configKeys } from '@tandem/runtime/config';
 import { tandemSchema } from '@tandem/tandem';
 
 import { code, type Page, page, table } from './markdown.ts';
@@ -27,7 +27,7 @@ const MOST_USED = [
 const COLUMNS = ['key', 'type', 'default', 'description'];
 
 export function configPage(): Page {
-  const keys = listedKeys(tandemSchema);
+  const keys = configKeys(tandemSchema);
   const mostUsed = MOST_USED.map((wanted) => {
     const key = keys.find(({ path }) => path === wanted);
     if (key === undefined) throw new Error(`cannot list ${wanted} as most used: there is no such key`);

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 
-import { nodeOf, type SchemaNode, UNLISTED } from './schema-tree.ts';
+import { nodeOf, type SchemaNode } from './schema-tree.ts';
 
 export const ENV_PREFIX = 'TANDEM_';
 
@@ -32,12 +32,7 @@ export interface Settable {
 
 /** Lists all keys that a schema accepts, in declaration order. */
 export function configKeys(schema: z.core.$ZodType): readonly ConfigKey[] {
-  return [...walk(nodeOf(schema), '', true, () => true)];
-}
-
-/** Lists the keys that the reference, the help and the completion show. */
-export function listedKeys(schema: z.core.$ZodType): readonly ConfigKey[] {
-  return [...walk(nodeOf(schema), '', true, (key) => !UNLISTED.has(key))];
+  return [...walk(nodeOf(schema), '', true)];
 }
 
 /**
@@ -87,24 +82,22 @@ function isOpaque({ shape }: SchemaNode): boolean {
   return shape.type === 'value' && shape.name === 'object';
 }
 
-type KeyFilter = (key: z.core.$ZodType) => boolean;
-
 /** `settable` is false inside a list or a map. */
-function* walk(node: SchemaNode, path: string, settable: boolean, isWanted: KeyFilter): Generator<ConfigKey> {
+function* walk(node: SchemaNode, path: string, settable: boolean): Generator<ConfigKey> {
   const { shape } = node;
   if (shape.type === 'section') {
     for (const [key, child] of Object.entries(shape.keys)) {
-      if (isWanted(child)) yield* walk(nodeOf(child), path === '' ? key : `${path}.${key}`, settable, isWanted);
+      yield* walk(nodeOf(child), path === '' ? key : `${path}.${key}`, settable);
     }
     return;
   }
   yield rowOf(node, path, settable);
-  if (shape.type === 'list') yield* walkInside(nodeOf(shape.item), `${path}[]`, isWanted);
-  if (shape.type === 'map') yield* walkInside(nodeOf(shape.value), `${path}.*`, isWanted);
+  if (shape.type === 'list') yield* walkInside(nodeOf(shape.item), `${path}[]`);
+  if (shape.type === 'map') yield* walkInside(nodeOf(shape.value), `${path}.*`);
 }
 
-function* walkInside(node: SchemaNode, path: string, isWanted: KeyFilter): Generator<ConfigKey> {
-  if (node.shape.type !== 'value') yield* walk(node, path, false, isWanted);
+function* walkInside(node: SchemaNode, path: string): Generator<ConfigKey> {
+  if (node.shape.type !== 'value') yield* walk(node, path, false);
 }
 
 function rowOf(node: SchemaNode, path: string, settable: boolean): ConfigKey {

@@ -1,7 +1,7 @@
 export { changedKeys, printConfig } from './effective-config.ts';
 export { type Cloneable, fromCloneable, toCloneable } from './cloneable.ts';
 export { formatAddress, parseAddress, type Address } from './address.ts';
-export { configKeys, type ConfigKey, listedKeys } from './config-key.ts';
+export { configKeys, type ConfigKey } from './config-key.ts';
 export {
   type ConfigOf,
   type ConfigOutcome,
@@ -26,7 +26,6 @@ export {
   secretUrl,
   section,
   size,
-  unlisted,
   url,
   verbatim,
   type Bounds,

@@ -121,8 +121,5 @@ export const VERBATIM = new WeakSet<z.core.$ZodType>();
 /** Marks text keys that also take what YAML reads as a number or a boolean. */
 export const QUOTES_OPTIONAL = new WeakSet<z.core.$ZodType>();
 
-/** Marks keys that are accepted, but not documented. */
-export const UNLISTED = new WeakSet<z.core.$ZodType>();
-
 /** Marks zod issues whose message follows "expected", so that the actual value gets appended. */
 export const EXPECTATION = 'expectation';

@@ -8,7 +8,6 @@ import {
   KINDS,
   QUOTES_OPTIONAL,
   SECRET_FILES,
-  UNLISTED,
   USUAL_VALUES,
   VERBATIM,
 } from './schema-tree.ts';
@@ -31,15 +30,6 @@ export function section<const Shape extends z.core.$ZodShape>(
 export function derived<Value extends z.ZodType>(value: Value, usual: string): z.ZodOptional<Value> {
   USUAL_VALUES.set(value, usual);
   return value.optional();
-}
-
-/**
- * Marks a key that nobody should set: an older spelling, internal tuning, or a key without effect. Its flag, its
- * variable and the file still set it, but `listedKeys` leaves it out. It wraps the key's whole declaration.
- */
-export function unlisted<Key extends z.ZodType>(key: Key): Key {
-  UNLISTED.add(key);
-  return key;
 }
 
 /** Inclusive bounds in the file's notation. */

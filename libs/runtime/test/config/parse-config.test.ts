@@ -4,8 +4,6 @@ import { z } from 'zod';
 import {
   address,
   configKeys,
-  listedKeys,
-  unlisted,
   type ConfigSources,
   duration,
   filePath,
@@ -367,14 +365,6 @@ describe('the table of keys', () => {
     }
     expect(rows.get('forward.targets[].name')).toMatchObject({ required: true });
   });
-});
-
-test('an unlisted key is not listed, and a flag and a variable still set it', () => {
-  const old = section({ a: section({ shown: z.string().default(''), hidden: unlisted(z.string().default('')) }) });
-  expect(listedKeys(old).map(({ path }) => path)).toEqual(['a.shown']);
-  const set = { config: { a: { hidden: 'x' } } };
-  expect(parseConfig(old, { env: {}, argv: ['--a.hidden=x'] })).toMatchObject(set);
-  expect(parseConfig(old, { env: { TANDEM_A_HIDDEN: 'x' }, argv: [] })).toMatchObject(set);
 });
 
 test('a schema in which two keys have the same variable is refused', () => {

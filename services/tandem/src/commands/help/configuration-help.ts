@@ -1,6 +1,6 @@
 import { CommandExit } from '@tandem/admin/command-exit';
 import { formatExamples, helpWidth, wrapText } from '@tandem/admin/terminal/help-text';
-import { type ConfigKey, configKeys, listedKeys } from '@tandem/runtime/config';
+import { type ConfigKey, configKeys } from '@tandem/runtime/config';
 
 import { type TandemConfig, tandemSchema } from '../../setup/config/schema.ts';
 
@@ -35,9 +35,7 @@ export function configurationHelp(name: string | undefined): string {
   const prefix = name.replaceAll('-', '_');
   const isNamed = ({ path }: ConfigKey): boolean =>
     [path, path.replaceAll('[]', '')].some((spelling) => `${spelling}.`.startsWith(`${prefix}.`));
-  const listed = listedKeys(tandemSchema).filter(isNamed);
-  // Whoever finds an unlisted key in an old file can still ask for it by name.
-  const keys = listed.length > 0 ? listed : configKeys(tandemSchema).filter(isNamed);
+  const keys = configKeys(tandemSchema).filter(isNamed);
   if (keys.length > 0) return keys.flatMap(describeKey).join('\n');
   const hint = `the sections are ${Object.keys(SECTIONS).join(', ')}`;
   throw CommandExit.usage(`unknown section or key ${JSON.stringify(name)}: ${hint}`);

@@ -3,7 +3,7 @@ import { takeOperands } from '@tandem/admin/command/run-operation';
 import { commandPath, commandTree, isConfigured } from '@tandem/admin/command/tandem-command';
 import { ALERT_FLAGS, type FlagTable, parseFlags } from '@tandem/alerts/flags';
 import { formatShortHelp } from '@tandem/alerts/help';
-import { listedKeys } from '@tandem/runtime/config';
+import { configKeys } from '@tandem/runtime/config';
 import type { Command } from 'commander';
 
 import { configurationHelp, SECTIONS } from '../../../src/commands/help/configuration-help.ts';
@@ -13,7 +13,7 @@ import { createProgram } from '../../../src/program.ts';
 import { tandemSchema } from '../../../src/setup/config/schema.ts';
 
 const COMMANDS = commandTree(createProgram()).map((command) => [commandPath(command), command] as const);
-const KEYS = listedKeys(tandemSchema);
+const KEYS = configKeys(tandemSchema);
 
 function helpOf(command: Command): string {
   let text = '';
