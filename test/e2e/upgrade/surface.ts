@@ -80,16 +80,41 @@ const MISLISTED: Surface = {
   'key forward.targets[].queue_config.sample_age_limit': ['accepts false'],
 };
 
-/** Each only reported a fault that can no longer occur, and the changelog names it. */
-const REMOVED = new Set(['metric tandem_web_open_to_pages', 'metric tandem_alerts_replica_label_alerts_total']);
+/** The changelog names each of these, with its upgrade step. They are written as {@link withdrawn} reports them. */
+const REMOVED = new Set([
+  'command tandem topics renew: --by-cluster',
+  'key dedup.fill_new_targets',
+  'key dedup.fill_up',
+  'key dedup.overrides[].fill_new_targets',
+  'key dedup.overrides[].fill_up',
+  'key dedup.seam_window',
+  'key dedup.watermark_early',
+  'key forward.targets[].merge_tenants',
+  'key ingest.retry_after',
+  'metric tandem_alerts_replica_label_alerts_total',
+  'metric tandem_stream_compact_held_back',
+  'metric tandem_stream_reads_compact',
+  'metric tandem_stream_writes_compact',
+  'metric tandem_web_open_to_pages',
+]);
 
-/** Returns what a commit promised. The defaults that its reference lists are no promise. */
+/** The changelog names these too. All keys below them are gone. */
+const REMOVED_SECTIONS = ['key forward.targets[].tls.', 'key rollup.alerting.alertmanagers[].tls.'];
+
+function isRemoved(entry: string): boolean {
+  return REMOVED.has(entry) || REMOVED_SECTIONS.some((section) => entry.startsWith(section));
+}
+
+/** Returns what a commit promised and still holds. The defaults that its reference lists are no promise. */
 export function promisedBy(commit: OldCommit, listed: Surface): Surface {
   const amended: Surface = commit === 'b42d96ef' ? MISLISTED : {};
   return Object.fromEntries(
     Object.entries(listed)
-      .filter(([name]) => !REMOVED.has(name))
-      .map(([name, properties]) => [name, (amended[name] ?? properties).filter(isPromised)]),
+      .filter(([name]) => !isRemoved(name))
+      .map(([name, properties]) => [
+        name,
+        (amended[name] ?? properties).filter((property) => isPromised(property) && !isRemoved(`${name}: ${property}`)),
+      ]),
   );
 }
 
