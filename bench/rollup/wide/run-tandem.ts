@@ -7,8 +7,9 @@ import { inflate, readSamples } from '@tandem/remote-write';
 import { delay, launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
 
 import { cpuOf, cpuSeconds, peakMemoryOf } from '@tandem/system-tests/harness/measure/process-usage';
+import { holdTime } from '@tandem/system-tests/harness/stage/hold-time';
 import { readTopic } from '@tandem/system-tests/harness/stage/topics';
-import { openLogOf, PREFIX } from '../../log.ts';
+import { openLogOf, PREFIX, SAMPLES_TOPIC } from '../../log.ts';
 import { appendScrape, CONFIG, RULE_FILE, untilPlaced, untilRecorded, watermarksAt } from '../run-tandem.ts';
 import type { Scrapes } from '../scrapes.ts';
 import { EVALUATIONS, mainThreadMs, ruleFile, type WideRun } from './work.ts';
@@ -24,6 +25,7 @@ export async function runTandem(scrapes: Scrapes): Promise<WideRun> {
   await writeFile(join(dir.path, RULE_FILE), ruleFile(scrapes.shape.scrapeMs));
   const log = await openLogOf(dir.path);
   try {
+    await holdTime(log, SAMPLES_TOPIC);
     const peer = await launchTandem({ command: 'rollup', config: CONFIG + PATIENCE, dir: dir.path });
     try {
       return await measure(peer, log, scrapes);

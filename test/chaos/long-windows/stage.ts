@@ -9,6 +9,7 @@ import { createTopics, runTandem, until } from '@tandem/testing';
 import { decodeBody } from '../../harness/data/decode-body.ts';
 import { type Backend, type BackendSource, PARTITIONS } from '../../harness/stage/backend.ts';
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
+import { holdTime, releaseTime } from '../../harness/stage/hold-time.ts';
 import { launchPipeline, type Pipeline } from '../../harness/stage/pipeline.ts';
 import { committedOffsets, readTopic, recordedTimesIn } from '../../harness/stage/topics.ts';
 import { RUN_TIMEOUT_MS } from '../run.ts';
@@ -85,6 +86,7 @@ export class Stage {
     this.#stops.unshift(() => log.close());
     await writeFile(join(backend.dir, 'rules.yml'), JSON.stringify({ groups: [{ name: 'long', rules }] }));
     await log.append(watermarks(this.#timeOf(-1), this.#destination));
+    await holdTime(log, this.#samplesTopic);
     const pipeline = await launchPipeline(backend, SECTIONS, { rollup: 1 });
     this.#pipeline = pipeline;
     this.#stops.unshift(() => runAllSteps([() => pipeline.fleet.stop(), () => log.close(), () => pipeline.stop()]));
@@ -104,6 +106,10 @@ export class Stage {
 
   #timeOf(step: number): number {
     return this.startMs + step * STEP_MS;
+  }
+
+  get #samplesTopic(): string {
+    return physicalTopicName(this.topic('samples'), this.#layout.version);
   }
 
   get #destination(): Destination {
@@ -189,8 +195,10 @@ export class Stage {
 
   async #changeLayout(args: readonly string[], change: Partial<Omit<Destination, 'topic'>>): Promise<void> {
     const { backend, configFile } = this.pipeline;
+    await releaseTime(this.log, this.#samplesTopic, `${backend.prefix}dedup`);
     const { exit, output } = await runTandem(['topics', ...args, `--config.file=${configFile}`], { cwd: backend.dir });
     if (exit.code !== 0) throw new Error(`cannot change the layout: ${output}`);
     this.#layout = { ...this.#layout, ...change, version: this.#layout.version + 1 };
+    await holdTime(this.log, this.#samplesTopic);
   }
 }
