@@ -3,7 +3,6 @@ import type { SettingsScope } from '@tandem/records';
 import type { Logger } from '@tandem/runtime/telemetry';
 import type { Clock } from '@tandem/runtime/time';
 
-import type { MergeBudget } from './merge-budget.ts';
 import type { DedupMetrics } from './metrics.ts';
 import type { DedupTopics, WorkSettings } from './settings/settings.ts';
 
@@ -13,7 +12,6 @@ export interface InstanceContext {
   readonly appender: RecordAppender;
   readonly topics: DedupTopics;
   readonly settings: WorkSettings;
-  readonly budget: MergeBudget;
   /** The unique name of this instance, which is also the owner of its leases. */
   readonly instance: string;
   /** Report results from `Transaction.afterCommit`, so that uncommitted work is never counted or logged. */

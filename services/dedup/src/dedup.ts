@@ -14,7 +14,6 @@ import { LeaseKeeper } from './clusters/lease-keeper.ts';
 import { purgeLeases } from './clusters/lease-purge.ts';
 import type { InstanceContext } from './context.ts';
 import { keptUnmissedMs } from './election/settings.ts';
-import { MergeBudget } from './merge-budget.ts';
 import { DEDUP_METRICS } from './metrics.ts';
 import { suddenGains } from './output/series-growth.ts';
 import { countTables } from './output/tables-memory.ts';
@@ -32,15 +31,12 @@ import { withdrawAbandoned } from './settings/withdrawal.ts';
 import { timedReader } from './timed-reader.ts';
 import { WaitingClusters } from './waiting-clusters.ts';
 
-const LEFT_WAITING =
-  'samples wait at a hole; the next instance resumes them, but one of an earlier release may lose them';
-
-export interface DedupOptions extends Omit<InstanceContext, 'reader' | 'appender' | 'metrics' | 'budget'> {
+export interface DedupOptions extends Omit<InstanceContext, 'reader' | 'appender' | 'metrics'> {
   readonly log: Log;
   /** Takes the log's place for joining groups. */
   readonly groups?: Pick<ConsumerGroups, 'join'> | undefined;
   readonly leases: LeaseStore;
-  /** The budget of the process, in which the tables of series and the merges' samples count. */
+  /** The budget of the process, in which the tables of series and the lists of records count. */
   readonly memory?: MemoryBudget | undefined;
   readonly settings: DedupSettings;
   /** By default the settings count as read now, and thus as newer than those of other instances. */
@@ -53,14 +49,9 @@ export interface DedupOptions extends Omit<InstanceContext, 'reader' | 'appender
 /** When and how an instance has read its settings. */
 export type SettingsRead = Pick<ConfiguredSettings, 'readAtMs' | 'isReload'>;
 
-export interface PartitionStatus extends ClaimStatus {
-  /** The number of streams whose records are being read again. */
-  readonly catchingUp: number;
-}
-
 export interface DedupStatus {
   readonly instance: string;
-  readonly partitions: readonly PartitionStatus[];
+  readonly partitions: readonly ClaimStatus[];
   /** The `heartbeats` partitions held here, if any cluster is spread. */
   readonly electors: readonly ClaimStatus[];
   readonly clusters: readonly ClusterStatus[];
@@ -124,7 +115,6 @@ export class DedupService implements Component {
       appender: log,
       logger,
       metrics,
-      budget: new MergeBudget(settings.mergeLimits, options.memory),
     };
     const renewAfterMs = updateTimeoutMs + updateTimeoutJitterMs;
     const lease = { store: options.leases, owner: options.instance, ttlMs: settings.leaseTtlMs, renewAfterMs };
@@ -161,9 +151,7 @@ export class DedupService implements Component {
     this.#background.push(slots.follow(this.#supervisor, this.#stopped.signal));
     const { memory, clock, isAbandoned } = this.#options;
     if (isAbandoned !== undefined) this.#background.push(this.#withdrawAbandoned(isAbandoned));
-    // The merges' loans have an account of their own.
-    const tablesBytes = (): number => Math.max(0, this.#seriesBytes - this.#context.budget.lentBytes);
-    if (memory !== undefined) countTables(memory, tablesBytes, clock, this.#stopped.signal);
+    if (memory !== undefined) countTables(memory, () => this.#seriesBytes, clock, this.#stopped.signal);
     await this.#join('samples', settings.group, signal);
     if (electsSpread(settings)) await this.#join('heartbeats', electorGroup(settings), signal);
     // A `stop` call during startup found no groups to leave.
@@ -205,11 +193,8 @@ export class DedupService implements Component {
   }
 
   async stop(): Promise<void> {
-    const processors = this.#stopped.signal.aborted ? [] : this.#processors;
     this.#stopped.abort();
     await this.#leave();
-    const samples = sum(processors.map(({ waitingSamples }) => waitingSamples));
-    if (samples > 0) this.#context.logger.warn({ samples }, LEFT_WAITING);
     await this.#context.leases.stop();
     await Promise.all(this.#background);
   }
@@ -280,9 +265,7 @@ export class DedupService implements Component {
     );
     return {
       instance: this.#options.instance,
-      partitions: workers.map(({ status, samples }) => {
-        return { ...status, catchingUp: samples?.merges.all.filter(({ isReading }) => isReading).length ?? 0 };
-      }),
+      partitions: workers.map(({ status }) => status),
       electors: electors.map(({ status }) => status),
       clusters,
       shards: this.#processors.flatMap(({ shardStatuses }) => shardStatuses),
@@ -293,7 +276,7 @@ export class DedupService implements Component {
         ...this.#context.leases.degraded,
         ...this.#context.limit.degraded,
         ...silentPins(clusters),
-        ...this.#processors.flatMap(({ merges }) => merges.degraded),
+        ...this.#processors.flatMap(({ trackers }) => trackers.degraded),
         ...foreignNote(workers, ''),
         ...foreignNote(electors, ' of heartbeats'),
         ...waitingNote(sum(this.#processors.map(({ shards }) => shards.waiting.long))),
@@ -310,17 +293,12 @@ export class DedupService implements Component {
   #collect(): void {
     const { metrics, leases } = this.#context;
     const processors = this.#processors;
-    const merges = processors.flatMap((processor) => processor.merges.all);
+    const trackers = processors.flatMap((processor) => processor.trackers.all);
     metrics.claims.set(this.#workersOf('samples').length);
     metrics.settingsForeign.set([...this.#workers].filter(({ hasForeignSettings }) => hasForeignSettings).length);
     metrics.series.set(this.seriesCount());
     metrics.seriesBytes.set(this.#seriesBytes);
-    metrics.seamsOpen.set(merges.filter(({ isReading }) => isReading).length);
-    metrics.fillsOpen.set(merges.filter(({ state }) => state.fill !== undefined).length);
-    metrics.standbysRead.set(merges.filter(({ open }) => open.all.size > 0).length);
-    metrics.heldSamples.set(sum(merges.map(({ open }) => open.samples)));
-    metrics.queuedTargets.set(sum(merges.map(({ open }) => open.withStanding('queued').length)));
-    metrics.leftOutTargets.set(sum(merges.map(({ leftOut }) => leftOut)));
+    metrics.fillsOpen.set(trackers.filter(({ filler }) => filler?.isFilling === true).length);
     this.#collectClusters();
     this.#collectSilences();
     metrics.waitingShards.set(sum(processors.map(({ shards }) => shards.waiting.all)));
@@ -330,7 +308,7 @@ export class DedupService implements Component {
 
   #collectWaiting(): void {
     const { waiting, waitingByCluster } = this.#context.metrics;
-    const waits = this.#processors.flatMap(({ waits: ofPartition }) => ofPartition);
+    const waits = this.#processors.flatMap(({ order }) => order.waits);
     waiting.set(sum(waits.map(({ samples }) => samples)));
     waitingByCluster.reset();
     for (const { tenant: user, cluster, samples } of this.#waiting.update(waits, this.#context.clock.now())) {
@@ -348,10 +326,10 @@ export class DedupService implements Component {
     }
   }
 
-  /** The memory of the tables of series, and of the samples that the merges hold. */
+  /** The memory of the tables of series, and of the fillers' lists of records. */
   get #seriesBytes(): number {
-    const parts = this.#processors.flatMap(({ state, merges }) => [state.index, ...merges.all.map(({ open }) => open)]);
-    return sum(parts.map(({ memoryBytes }) => memoryBytes));
+    const lists = this.#processors.flatMap(({ trackers }) => trackers.all.flatMap(({ filler }) => filler?.recent ?? []));
+    return sum([...this.#processors.map(({ state }) => state.index), ...lists].map(({ memoryBytes }) => memoryBytes));
   }
 
   #collectSilences(): void {

@@ -5,7 +5,6 @@ export {
   type DedupService,
   type DedupStatus,
   joinStatuses,
-  type PartitionStatus,
   type SettingsRead,
 } from './dedup.ts';
 export { DEDUP_METRICS } from './metrics.ts';

@@ -49,7 +49,7 @@ export const DEDUP_METRICS = {
   }),
   dropped: counter({
     name: 'tandem_dedup_dropped_samples_total',
-    help: 'Dropped samples by reason: standby, too-many-clusters, series-limit, no-samples, repeat, out-of-order, late-marker, reject, unelected (re-read after a spread cluster’s election), seam (its series continues from an earlier epoch), fill (held at a hole, and mostly emitted later).',
+    help: 'Dropped samples by reason: standby, too-many-clusters, series-limit, no-samples, repeat, out-of-order, late-marker, reject, unelected (re-read after a spread cluster’s election), seam (a sample of another replica stands in its place), fill (it waited for an overtaken request, and was emitted later).',
     labels: ['reason'],
   }),
   overLimit: counter({
@@ -106,7 +106,7 @@ export const DEDUP_METRICS = {
   }),
   orphans: counter({
     name: 'tandem_dedup_orphan_stale_markers_total',
-    help: 'Stale markers written for series that only the previous source of their target had.',
+    help: "Stale markers written for series that the elected replica does not continue after another replica.",
   }),
   seams: counter({ name: 'tandem_dedup_seams_total', help: 'Failovers after which the series were continued.' }),
   waitingShards: gauge({
@@ -126,18 +126,10 @@ export const DEDUP_METRICS = {
     name: 'tandem_dedup_void_heartbeats_total',
     help: "Heartbeats ignored because dedup's configuration does not spread their cluster.",
   }),
-  seamsOpen: gauge({
-    name: 'tandem_dedup_seams_catching_up',
-    help: 'Clusters and shards whose records are being read again.',
-  }),
-  leftOutTargets: gauge({
-    name: 'tandem_dedup_left_out_targets',
-    help: 'Scrape targets that only a standby sends and that are not forwarded, because dedup.fill_new_targets is off, or the elected replica has removed them or may have them under other labels.',
-  }),
   waiting: gauge({
     name: 'tandem_dedup_waiting_samples',
     overThreads: 'sum',
-    help: 'Samples that wait at a hole for a standby or for an overtaken request. A restart resumes them, but a rollback may not.',
+    help: "Samples that wait for an overtaken request while their sender catches up. A restart resumes them.",
   }),
   waitingByCluster: gauge({
     name: 'tandem_dedup_cluster_waiting_samples',
@@ -145,63 +137,17 @@ export const DEDUP_METRICS = {
     help: 'Samples that wait, for each cluster that has some. It is 0 for 40 s after a long wait. An empty cluster stands for senders without one.',
     labels: CLUSTER,
   }),
-  takenBack: counter({
-    name: 'tandem_dedup_taken_back_samples_total',
-    help: 'Always 0: samples that wait at a hole are emitted when the clock is set back.',
-  }),
-  wentPlain: counter({
-    name: 'tandem_dedup_plain_streams_total',
-    help: "Times that a cluster or shard forwarded only its elected replica for some minutes, because a clock of Tandem was wrong, a replica's leapt ahead, or all replicas stayed over a minute behind.",
-    labels: ['reason'],
-  }),
   reread: counter({
     name: 'tandem_dedup_reread_bytes_total',
     help: 'Bytes of record values that dedup has read again, to take a partition over or to fill a hole.',
   }),
-  heldSamples: gauge({
-    name: 'tandem_dedup_merge_held_samples',
-    overThreads: 'sum',
-    help: 'Decoded samples of all replicas that the merge holds in memory.',
-  }),
-  queuedTargets: gauge({
-    name: 'tandem_dedup_merge_queued_targets',
-    overThreads: 'sum',
-    help: 'Targets whose samples wait in the log for their turn, because the merge is at its memory budget.',
-  }),
-  unmerged: counter({
-    name: 'tandem_dedup_unmerged_samples_total',
-    help: 'Samples of the elected replica that were emitted without filling the gaps before them, because the merge was over its memory budget.',
-  }),
-  standbysRead: gauge({
-    name: 'tandem_dedup_standbys_read',
-    help: "Clusters and shards whose standbys' samples are decoded, because a target began, ended or has a hole.",
-  }),
   filledSamples: counter({
     name: 'tandem_dedup_filled_samples_total',
-    help: 'Samples emitted by fills. They come from a standby (counted as standby on arrival), or from the elected replica after waiting for a gap to be filled (counted as fill on arrival).',
-  }),
-  moves: counter({
-    name: 'tandem_dedup_target_moves_total',
-    help: 'Times that a target moved to another replica, by the reason for which that replica’s scrape was chosen.',
-    labels: ['reason'],
-  }),
-  fills: counter({
-    name: 'tandem_dedup_fill_steps_total',
-    help: 'Times a fill was opened, extended with more targets, or closed.',
-    labels: ['step'],
+    help: "Samples that were emitted after their arrival: those of a standby that fill a hole, and those that waited for an overtaken request.",
   }),
   fillsOpen: gauge({
     name: 'tandem_dedup_fills_open',
-    help: 'Clusters and shards in which a standby supplies series that the elected replica does not send.',
-  }),
-  fillMarkers: counter({
-    name: 'tandem_dedup_fill_stale_markers_total',
-    help: 'Stale markers that waited for the other replicas: held, suppressed (a replica continued the target), released (no replica did).',
-    labels: ['verdict'],
-  }),
-  fillReportsOverlooked: counter({
-    name: 'tandem_dedup_fill_reports_overlooked_total',
-    help: 'Reports of down targets that were ignored because their cluster has too many.',
+    help: "Clusters and shards with series whose newest sample is not from the elected replica.",
   }),
   fillForgotten: counter({
     name: 'tandem_dedup_fill_bodies_forgotten_total',
@@ -289,7 +235,7 @@ export const DEDUP_METRICS = {
   }),
   seriesBytes: gauge({
     name: 'tandem_dedup_series_bytes',
-    help: "Memory used by the series index and by the standbys' samples that are kept at hand.",
+    help: "Memory used by the series index and by the lists of recent records.",
   }),
   leaseOperations: counter({
     name: 'tandem_dedup_lease_operations_total',

@@ -1,8 +1,6 @@
 import { type LogRecord, TextCache } from '@tandem/log';
 import { clusterIdOf, type Heartbeat, readHeader, type SamplesHeaders } from '@tandem/records';
-import { hasOnlyMarkers } from '@tandem/remote-write';
 
-import { BATCHES_MS, type RequestTimes } from './election/catch-up.ts';
 import { isElectable } from './election/cluster-state.ts';
 import type { JudgedRecord } from './election/election-table.ts';
 
@@ -73,17 +71,4 @@ export function judgedHeartbeat(
   // An operator has named a spread cluster, so it has senders of its own. They get a target that no guest has.
   const origin = { isGuest, isLabel, targets: isGuest ? undefined : `0,${samples.toString(36)}` };
   return { tenant, clusterId, replica, timestampMs, ...span, ...origin, samples, upSamples, downSamples };
-}
-
-/** Returns what a record says of its sender's delay. Old stale markers say nothing, because Prometheus backdates some. */
-export function requestTimesOf(headers: SamplesHeaders, nowMs: number): RequestTimes | undefined {
-  const { span, receivedAtMs, pair, shard, upSamples = 0, scrapes = '' } = headers;
-  if (span === undefined) return undefined;
-  if (span.maxTimestampMs < receivedAtMs - BATCHES_MS && hasOnlyMarkers(scrapes)) return undefined;
-  const newestMs = span.maxTimestampMs;
-  // Only a leap of both clocks looks like a pause. Ingest's is a little behind if only it takes a sample for too new.
-  const isIngestBehind = receivedAtMs < newestMs && nowMs < receivedAtMs + BATCHES_MS;
-  const arrivedMs = isIngestBehind ? nowMs : Math.min(receivedAtMs, nowMs);
-  const isPart = pair !== undefined && shard !== undefined;
-  return { newestMs, receivedAtMs: arrivedMs, nowMs, hasUp: upSamples > 0, isPart };
 }

@@ -1,6 +1,6 @@
 import { clusterIdOf } from '@tandem/records';
 
-import type { ClusterWait } from './order/unpaired-order.ts';
+import type { ClusterWait } from './order/order-keeper.ts';
 
 /** A wait of this length can make a cluster count as behind. */
 const LONG_MS = 30_000;

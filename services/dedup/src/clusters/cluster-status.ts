@@ -1,6 +1,5 @@
 import type { ClusterState } from '../election/cluster-state.ts';
 import { type ReplicaScore, scoresOf } from '../election/score.ts';
-import type { StreamState } from '../merge/stream.ts';
 import type { ClusterName } from '../replica-record.ts';
 import type { SenderReport } from '../senders/sender-watch.ts';
 import type { ShardName } from '../spread/shard-records.ts';
@@ -26,20 +25,8 @@ export interface ClusterStatus extends ClusterName {
   };
   /** Set if only the senders of other clusters use its name. */
   readonly hasOnlyGuests?: true;
-  /** The cluster's open fill, if any. */
-  readonly fill?: FillStatus;
   /** The replicas seen since shortly before this instance took the partition over. */
   readonly replicas: readonly ReplicaStatus[];
-}
-
-/** Series that come from a standby, because the elected replica does not send them. */
-interface FillStatus {
-  readonly standby: string;
-  readonly series: number;
-  /** The number of targets that only the elected replica reports down. */
-  readonly targets: number;
-  /** Log time, Unix ms. */
-  readonly sinceMs: number;
 }
 
 /** A replica's latest activity and score, and its verdict once it has one. */
@@ -58,12 +45,11 @@ export interface ShardStatus extends ShardName {
   readonly epoch: number;
   /** The elected replica. Without one, records wait for an election. */
   readonly elected?: string;
-  readonly fill?: FillStatus;
 }
 
 export function clusterStatus(partition: number, written: WrittenCluster): ClusterStatus {
-  const { tenant, cluster, state, shards, merge, failoverTimeoutMs, verdicts } = written;
-  const more = { ...(shards === undefined ? {} : { shards }), ...fillStatus(merge) };
+  const { tenant, cluster, state, shards, failoverTimeoutMs, verdicts } = written;
+  const more = shards === undefined ? {} : { shards };
   const replicas = replicaStatuses(state, verdicts);
   return {
     tenant,
@@ -86,12 +72,6 @@ export function silentPins(clusters: readonly ClusterStatus[]): readonly string[
     const which = `cluster "${cluster}" of tenant "${tenant}"`;
     return [`${which} cannot fail over: "${elected.replica}" is silent but pinned (tandem ha release)`];
   });
-}
-
-export function fillStatus(state: StreamState | undefined): { readonly fill?: FillStatus } {
-  if (state?.fill === undefined) return {};
-  const { standby, series, targets, sinceMs } = state.fill;
-  return { fill: { standby, series, targets: targets.length, sinceMs } };
 }
 
 function electedStatus(state: ClusterState, failoverTimeoutMs: number | null): Pick<ClusterStatus, 'elected'> {

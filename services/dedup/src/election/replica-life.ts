@@ -1,6 +1,5 @@
 import { QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
 
-import type { CatchUp } from './catch-up.ts';
 import { type Arrival, expectedPauseMs, LONGEST_GAP_MS, withPause } from './pauses.ts';
 
 /** What a record says about its replica. It all comes from its headers and append time. Times are Unix ms. */
@@ -75,7 +74,6 @@ export class ReplicaLife {
   silentMs = 0;
   /** Its newest sample. */
   highMs = -Infinity;
-  catchUp: CatchUp | undefined;
   /** The targets that it cannot scrape, by hash, with the log time of the newest report, oldest first. */
   down = new Map<string, number>();
 

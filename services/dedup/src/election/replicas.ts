@@ -70,8 +70,8 @@ export class Replicas {
   release(leaving: readonly ReplicaLife[]): void {
     this.all = this.all.flatMap((life) => {
       if (!leaving.includes(life)) return life;
-      const { replica, heardAtMs, silentMs, highMs, catchUp, down, isGone } = life;
-      return isGone ? [] : Object.assign(new ReplicaLife(replica), { heardAtMs, silentMs, highMs, catchUp, down });
+      const { replica, heardAtMs, silentMs, highMs, down, isGone } = life;
+      return isGone ? [] : Object.assign(new ReplicaLife(replica), { heardAtMs, silentMs, highMs, down });
     });
   }
 
@@ -128,7 +128,7 @@ export class Replicas {
 
   /** A replica that is gone stays known only for as long as it has a slot. */
   #giveUp(life: ReplicaLife): void {
-    Object.assign(life, { heardAtMs: -Infinity, silentMs: 0, catchUp: undefined, down: new Map() });
+    Object.assign(life, { heardAtMs: -Infinity, silentMs: 0, down: new Map() });
     if (!life.hasSlot) this.release([life]);
   }
 }

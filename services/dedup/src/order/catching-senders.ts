@@ -1,54 +1,58 @@
-import {
-  BATCHES_MS,
-  type CatchUp,
-  catchUpAfter,
-  IN_TIME,
-  isCatchingUp,
-  mayOvertake,
-  OVERTAKEN_MS,
-  type RequestTimes,
-} from '../election/catch-up.ts';
+import { hasOnlyMarkers } from '@tandem/remote-write';
+
 import { type ReplicaRecord, tableKeyOf } from '../replica-record.ts';
+import { BATCHES_MS, type CatchUp, catchUpAfter, isCatchingUp, type RequestTimes } from './catch-up.ts';
 
 /** Beyond this many senders in a partition, the one that was heard longest ago is forgotten. */
-const MAX_SENDERS = 4096;
+const MAX_SENDERS = 16_384;
 
-const PUNCTUAL: CatchUp = { reachedMs: 0, delayMs: 0, pauseMs: Infinity, resumedMs: 0, ...IN_TIME };
-
-export function senderOf({ record, headers }: ReplicaRecord): string {
-  return `${tableKeyOf(record.key)} ${headers.agent ?? ''}`;
+export function replicaName(tableKey: string, replica: string): string {
+  return `${tableKey} ${replica}`;
 }
 
-/** Knows which senders without a replica are catching up. Those of a tenant that have no cluster label count as one. */
+/** A tenant's senders that have no cluster label count as one. */
+export function senderOf({ record, headers }: ReplicaRecord): string {
+  return replicaName(tableKeyOf(record.key), headers.agent ?? headers.pair?.replica ?? '');
+}
+
+/** Knows which senders of a partition are catching up. */
 export class CatchingSenders {
   /** In the order in which they were last heard. */
   readonly #byName = new Map<string, CatchUp>();
 
-  /**
-   * Notes a sender's request. Returns whether it may have overtaken others. Its first one may be late because of a pause
-   * that is out of sight, as after a takeover.
-   */
-  hear(name: string, request: RequestTimes): boolean {
-    const sender = catchUpAfter(this.#byName.get(name) ?? PUNCTUAL, request);
+  /** Notes a sender's request, and returns whether it may have overtaken others. */
+  hear(entry: ReplicaRecord): boolean {
+    const request = requestTimesOf(entry);
+    if (request === undefined) return false;
+    const name = senderOf(entry);
+    const sender = catchUpAfter(this.#byName.get(name), request);
     this.#byName.delete(name);
     this.#byName.set(name, sender);
     const [oldest] = this.#byName.size > MAX_SENDERS ? this.#byName.keys() : [];
     if (oldest !== undefined) this.#byName.delete(oldest);
-    return mayOvertake(sender, request.nowMs);
+    return isCatchingUp(sender, request.nowMs);
   }
 
-  /** Checks whether a sender's last two requests are known and close, so that its next pause can be judged. */
-  knowsPace(sender: string): boolean {
-    return (this.#byName.get(sender)?.pauseMs ?? Infinity) <= OVERTAKEN_MS;
+  isCatchingUp(sender: string, nowMs: number): boolean {
+    return isCatchingUp(this.#byName.get(sender), nowMs);
   }
 
-  /** Returns a sender's newest sample (Unix ms), or ∞ if it is unknown. */
+  /** Returns a sender's newest sample (Unix ms), or `-Infinity` if it is unknown. */
   reachedMs(sender: string): number {
-    return this.#byName.get(sender)?.reachedMs ?? Infinity;
+    return this.#byName.get(sender)?.reachedMs ?? -Infinity;
   }
+}
 
-  /** Returns how long a sender's samples wait at a hole. */
-  waitMs(sender: string, nowMs: number): number {
-    return isCatchingUp(this.#byName.get(sender), nowMs) ? OVERTAKEN_MS : BATCHES_MS;
-  }
+/** Returns what a record says of its sender's delay. Old stale markers say nothing, because Prometheus backdates some. */
+function requestTimesOf({ record, headers }: ReplicaRecord): RequestTimes | undefined {
+  const { span, receivedAtMs, pair, shard, upSamples = 0, scrapes = '' } = headers;
+  if (span === undefined) return undefined;
+  if (span.maxTimestampMs < receivedAtMs - BATCHES_MS && hasOnlyMarkers(scrapes)) return undefined;
+  const nowMs = record.timestampMs;
+  const newestMs = span.maxTimestampMs;
+  // Only a leap of both clocks looks like a pause. Ingest's is a little behind if only it takes a sample for too new.
+  const isIngestBehind = receivedAtMs < newestMs && nowMs < receivedAtMs + BATCHES_MS;
+  const arrivedMs = isIngestBehind ? nowMs : Math.min(receivedAtMs, nowMs);
+  const isPart = pair !== undefined && shard !== undefined;
+  return { newestMs, receivedAtMs: arrivedMs, nowMs, hasUp: upSamples > 0, isPart };
 }

@@ -1,15 +1,15 @@
 import type { SeriesTable } from '@tandem/prometheus/series';
 
 import type { BodySamples } from '../output/body-samples.ts';
+import type { Passage } from '../output/record-filter.ts';
 import type { HoldReason, SampleGate } from '../output/repeat-tracker.ts';
-import type { ReplicaRecord } from '../replica-record.ts';
 import { senderOf } from './catching-senders.ts';
 import { stepOf, type WaitingRecord, type WaitingSamples } from './waiting-samples.ts';
 
 /** This many samples of a record show whether it has overtaken another. */
 const POLLED_SAMPLES = 64;
 
-/** Lets the samples of an unpaired record pass unless they may have overtaken others, and makes the rest wait. */
+/** Lets the samples of a record pass unless they may have overtaken others, and makes the rest wait. */
 export class OrderGate implements SampleGate {
   readonly #table: SeriesTable;
   readonly #waiting: WaitingSamples;
@@ -20,15 +20,16 @@ export class OrderGate implements SampleGate {
   /** Whether most of the record's known series have a hole, which then also goes for those that cannot show one. */
   #hasOvertaken = false;
 
-  constructor(table: SeriesTable, waiting: WaitingSamples, entry: ReplicaRecord, mayOvertake: boolean) {
-    const { record, headers } = entry;
+  constructor(table: SeriesTable, waiting: WaitingSamples, entry: Omit<Passage, 'transaction'>, mayOvertake: boolean) {
+    const { record, headers, epoch } = entry;
     this.#table = table;
     this.#waiting = waiting;
     this.#offset = record.offset;
     this.#mayOvertake = mayOvertake;
     this.#oldestMs = headers.span?.minTimestampMs ?? 0;
     const newestMs = headers.span?.maxTimestampMs ?? 0;
-    this.#record = { sender: senderOf(entry), arrivedMs: record.timestampMs, newestMs, samples: 0 };
+    const valueBytes = record.value?.length ?? 0;
+    this.#record = { sender: senderOf(entry), epoch, valueBytes, arrivedMs: record.timestampMs, newestMs, samples: 0 };
   }
 
   plan(samples: BodySamples): void {
@@ -46,11 +47,11 @@ export class OrderGate implements SampleGate {
     this.#hasOvertaken = steps.hole > steps.continues;
   }
 
-  passesWhole(): boolean {
-    return this.#waiting.samples === 0;
+  get sees(): SampleGate['sees'] {
+    return this.#waiting.samples === 0 ? 'holes' : 'all';
   }
 
-  hold(_run: number, row: number, samples: BodySamples, position: number): HoldReason | undefined {
+  hold(row: number, samples: BodySamples, position: number): HoldReason | undefined {
     const timestampMs = samples.timestampMs(position);
     if (timestampMs <= this.#table.lastMs(row) || !this.#mustWait(row, samples, position)) return undefined;
     return this.add(samples, position) ? 'fill' : 'repeat';
@@ -59,7 +60,7 @@ export class OrderGate implements SampleGate {
   /** Makes a sample wait. Returns false for a repeat of one that does. */
   add(samples: BodySamples, position: number): boolean {
     const timestampMs = samples.timestampMs(position);
-    const sample = { offset: this.#offset, position, timestampMs, isStale: samples.isStale(position) };
+    const sample = { offset: this.#offset, position, timestampMs };
     return this.#waiting.add(samples.high(position), samples.low(position), sample, this.#record);
   }
 

@@ -1,5 +1,7 @@
 import { HOLE_INTERVALS, type SeriesTable } from '@tandem/prometheus/series';
 
+import { type Place, type Turn, turnsOf } from '../output/turns.ts';
+
 /** How a sample follows the last of its series. That is `unknown` if the series is new, has ended or is too young. */
 export type Continuity = 'continues' | 'hole' | 'unknown';
 
@@ -10,19 +12,11 @@ export function stepOf(table: SeriesTable, row: number, timestampMs: number): Co
   return table.hasEnded(row) ? 'unknown' : 'hole';
 }
 
-/** Where a sample is in `samples`. */
-export interface Place {
-  readonly offset: number;
-  /** Its index among the samples of its body. */
-  readonly position: number;
-}
-
 export interface WaitingSample extends Place {
   readonly timestampMs: number;
-  readonly isStale: boolean;
 }
 
-/** A sample takes three numbers: its timestamp, its offset, and twice its position plus one for a stale marker. */
+/** A sample takes three numbers: its timestamp, its offset, and its position. */
 const NUMBERS = 3;
 
 /** The samples of one series that wait, oldest first. Their values stay in the log. */
@@ -45,40 +39,46 @@ export class WaitingSeries {
   }
 
   /** Returns false if a sample with that timestamp waits already. */
-  add({ timestampMs, offset, position, isStale }: WaitingSample): boolean {
+  add({ timestampMs, offset, position }: WaitingSample): boolean {
     const numbers = this.#numbers;
     let at = numbers.length;
     while (at > 0 && (numbers[at - NUMBERS] ?? NaN) > timestampMs) at -= NUMBERS;
     if (at > 0 && numbers[at - NUMBERS] === timestampMs) return false;
-    if (at === numbers.length) numbers.push(timestampMs, offset, 2 * position + Number(isStale));
-    else numbers.splice(at, 0, timestampMs, offset, 2 * position + Number(isStale));
+    if (at === numbers.length) numbers.push(timestampMs, offset, position);
+    else numbers.splice(at, 0, timestampMs, offset, position);
     return true;
   }
 
   /**
-   * Removes the samples that may leave, and records them in the table. A sample leaves if it continues the series, or
-   * if it or a later one is in a record that is due.
+   * Removes and returns the samples that may leave. A sample leaves if it continues the series, or if it or a later one is
+   * in a record that is due.
    */
-  release(table: SeriesTable, dueOffsets: ReadonlySet<number>, onSample: (place: Place) => void): void {
+  release(table: SeriesTable, dueOffsets: ReadonlySet<number>): readonly Place[] {
     const numbers = this.#numbers;
-    const row = table.rowOf(this.high, this.low);
+    const row = table.find(this.high, this.low);
+    const nextMs = HOLE_INTERVALS * (row < 0 ? NaN : table.intervalMs(row));
     let dueUntil = dueOffsets.size > 0 ? numbers.length : 0;
     while (dueUntil > 0 && !dueOffsets.has(numbers[dueUntil - NUMBERS + 1] ?? 0)) dueUntil -= NUMBERS;
+    const places: Place[] = [];
+    let lastMs = row < 0 ? -Infinity : table.lastMs(row);
     let at = 0;
     for (; at < numbers.length; at += NUMBERS) {
       const timestampMs = numbers[at] ?? NaN;
-      if (at >= dueUntil && stepOf(table, row, timestampMs) !== 'continues') break;
-      const word = numbers[at + 2] ?? 0;
-      table.record(row, timestampMs, 0, word % 2 === 1);
-      onSample({ offset: numbers[at + 1] ?? 0, position: Math.floor(word / 2) });
+      if (at >= dueUntil && !(timestampMs - lastMs <= nextMs)) break;
+      places.push({ offset: numbers[at + 1] ?? 0, position: numbers[at + 2] ?? 0 });
+      lastMs = timestampMs;
     }
     if (at > 0) this.#numbers = numbers.slice(at);
+    return places;
   }
 }
 
 /** A record of which samples wait. */
 export interface WaitingRecord {
   readonly sender: string;
+  /** This is absent for a sender without a replica. */
+  readonly epoch: number | undefined;
+  readonly valueBytes: number;
   /** Log time, and its newest sample, Unix ms. */
   readonly arrivedMs: number;
   readonly newestMs: number;
@@ -123,28 +123,20 @@ export class WaitingSamples {
     return true;
   }
 
-  /**
-   * Removes the samples that may leave, and returns them as positions by offset, in the order in which to emit them.
-   * Records go by their newest sample, and come again only for series that this order does not suit.
-   */
-  release(table: SeriesTable, dueOffsets: ReadonlySet<number>): readonly (readonly [number, number[]])[] {
+  /** Removes the samples that may leave, and returns them in the order in which to emit them. */
+  release(table: SeriesTable, isDue: (record: WaitingRecord) => boolean): readonly Turn[] {
     const sorted = [...this.records].sort(([a, one], [b, other]) => one.newestMs - other.newestMs || a - b);
-    const ranks = new Map(sorted.map(([offset], rank) => [offset, rank]));
-    const turns = new Map<number, readonly [number, number[]]>();
-    for (const series of this.series()) {
-      let lastTurn = 0;
-      let lastPosition = -1;
-      series.release(table, dueOffsets, ({ offset, position }) => {
-        let turn = lastTurn - (lastTurn % sorted.length) + (ranks.get(offset) ?? 0);
-        if (turn < lastTurn || (turn === lastTurn && position < lastPosition)) turn += sorted.length;
-        if (turns.get(turn)?.[1].push(position) === undefined) turns.set(turn, [offset, [position]]);
-        lastTurn = turn;
-        lastPosition = position;
-      });
+    const dueOffsets = new Set(sorted.flatMap(([offset, record]) => (isDue(record) ? offset : [])));
+    const bySeries = this.series().map((series) => {
+      const places = series.release(table, dueOffsets);
       if (series.length === 0) this.#remove(series);
-    }
-    const released = [...turns].sort(([a], [b]) => a - b).map(([, turn]) => turn);
-    for (const [offset, positions] of released) {
+      return places;
+    });
+    const released = turnsOf(
+      sorted.map(([offset]) => offset),
+      bySeries,
+    );
+    for (const { offset, positions } of released) {
       const record = this.records.get(offset);
       this.samples -= positions.length;
       if (record !== undefined && (record.samples -= positions.length) === 0) this.records.delete(offset);

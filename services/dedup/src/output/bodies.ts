@@ -5,10 +5,13 @@ import {
   encodingOf,
   type Failure,
   inflate,
+  listedCounters,
   observe,
   parseRuns,
+  parseScrapes,
   type Protocol,
   rewriteBlock,
+  type RunScrapes,
   SampleIndexFilter,
   scan,
   type SeriesTracker,
@@ -22,13 +25,13 @@ import type { WorkSettings } from '../settings/settings.ts';
 
 /** The value of a record of `samples` or `deduped`. */
 export interface Body {
-  readonly headers: Pick<SamplesHeaders, 'protocol' | 'samples' | 'targets'>;
+  readonly headers: Pick<SamplesHeaders, 'protocol' | 'samples' | 'span' | 'targets' | 'scrapes' | 'counters'>;
   readonly value: Uint8Array | null;
   /** The label that dedup removes from every series in the body, or `null` if it removes none. */
   readonly replicaLabel: string | null;
 }
 
-type Limits = Pick<WorkSettings, 'maxDecodedBytes' | 'maxRecordBytes'>;
+export type Limits = Pick<WorkSettings, 'maxDecodedBytes' | 'maxRecordBytes'>;
 
 /** A body that is ready to be written to `deduped`. */
 export interface Part {
@@ -47,8 +50,12 @@ export interface RewrittenBody {
   readonly keptSamples: number;
 }
 
+export interface DescribedRuns extends TargetRuns {
+  readonly scrapes: RunScrapes;
+}
+
 const NO_BYTES = new Uint8Array();
-const NO_RUNS: TargetRuns = { keys: [], counts: [] };
+const NO_RUNS: DescribedRuns = { keys: [], counts: [], scrapes: [] };
 /** No series has these labels. A part is scanned only for its sample counts and timestamps. */
 const NO_LABELS = { clusterLabel: '\u0000', replicaLabel: '\u0000' };
 
@@ -73,13 +80,31 @@ export function walkBody(body: Body, limits: Limits, series: SeriesTracker): { r
 }
 
 /** Returns the target of each sample of a body, from its header if that has them. An unreadable body has none. */
-export function runsOf(body: Body, limits: Limits): TargetRuns {
+export function runsOf(body: Body, limits: Limits): DescribedRuns {
   const { headers, value, replicaLabel } = body;
   if (value === null || headers.samples === 0) return NO_RUNS;
   const listed = headers.targets === undefined ? undefined : parseRuns(headers.targets, headers.samples);
-  if (listed !== undefined) return listed;
+  if (listed !== undefined) {
+    const { keys, counts } = listed;
+    return { keys, counts, scrapes: parseScrapes(headers.scrapes ?? '', listed, headers.span?.minTimestampMs ?? NaN) };
+  }
   const runs = readBody(body, limits, (protocol, data) => targetRuns(protocol, data, replicaLabel));
   return runs.ok ? runs : NO_RUNS;
+}
+
+/** Returns a function that tells whether a name, a type or a header makes a sample a counter's. Its first call reads the body. */
+export function counterFlags(body: Body, limits: Limits): (position: number) => boolean {
+  let flags: readonly boolean[] | undefined;
+  return (position) => (flags ??= readCounters(body, limits))[position] === true;
+}
+
+function readCounters(body: Body, limits: Limits): readonly boolean[] {
+  const flags: boolean[] = [];
+  walkBody(body, limits, { advance: (_high, _low, _timestampMs, { monotonic }) => flags.push(monotonic) > 0 });
+  const names = body.headers.counters;
+  if (names === undefined) return flags;
+  const listed = readBody(body, limits, (_, data) => ({ ok: true as const, flags: listedCounters(data, names) }));
+  return listed.ok ? flags.map((isCounter, at) => isCounter || listed.flags[at] === true) : flags;
 }
 
 /** Keeps only the samples at some positions. Series without any are removed together with their exemplars. */

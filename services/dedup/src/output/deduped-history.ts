@@ -93,7 +93,7 @@ export class DedupedHistory {
     const visit: Visitor<LogRecord> = (record, headers, key) => {
       index.touch(key, record.timestampMs);
       passed.add(headers);
-      this.#recall(record, headers, key, index, index.targets(key));
+      this.recall(record, headers, key, index, index.targets(key));
       const timestampMs = headers.span?.maxTimestampMs;
       highTimestampMs = Math.max(highTimestampMs, timestampMs ?? -Infinity, headers.highTimestampMs ?? -Infinity);
       if (timestampMs === undefined) return;
@@ -138,7 +138,7 @@ export class DedupedHistory {
     const rebuilt = new Map(keys.map((key) => [key, new EmittedTargets(new SeriesTable({ capacity: 0 }))]));
     const floorMs = await this.forEach(sinceMs, unwritten, (record, headers, key) => {
       const targets = rebuilt.get(key);
-      if (targets !== undefined) this.#recall(record, headers, key, index, targets);
+      if (targets !== undefined) this.recall(record, headers, key, index, targets);
     });
     for (const [key, targets] of rebuilt) index.replace(key, targets, floorMs);
   }
@@ -241,7 +241,7 @@ export class DedupedHistory {
   }
 
   /** Adds a record's samples to a table, as they were recorded when it was written. */
-  #recall(
+  recall(
     record: HistoryRecord,
     headers: DedupedHeaders,
     key: string,
@@ -250,17 +250,12 @@ export class DedupedHistory {
   ): void {
     this.noteAhead(record, headers, index, key);
     const { table } = targets;
-    const { epoch, pair, span, receivedAtMs, seenTimestampMs } = headers;
-    // Earlier versions did not store how far the replica had come.
-    const assumedMs = pair === undefined ? NaN : Math.min(span?.maxTimestampMs ?? NaN, receivedAtMs);
-    const seenMs = seenTimestampMs ?? assumedMs;
+    const { epoch, pair, receivedAtMs } = headers;
     const samples = this.#samples.clear();
     const runs = this.#read(record, headers, samples);
-    table.setSource(index.sources(key).idOf(epoch, pair?.replica), seenMs);
+    table.setSource(index.sources(key).idOf(epoch, pair?.replica), epoch === undefined ? NaN : receivedAtMs);
     table.recordAll(samples);
-    if (pair === undefined || epoch === undefined || runs === undefined) return;
-    const dropped = headers.outOfOrder === true ? Array.from({ length: samples.length }, (_, at) => at) : [];
-    targets.noteBody(samples, runs, { replica: pair.replica, epoch, seenMs }, receivedAtMs, dropped);
+    if (epoch !== undefined && runs !== undefined) targets.noteBody(samples, runs);
   }
 
   /** Lists a record's samples. Returns their targets if it is of an HA pair, for which it is inflated only once. */

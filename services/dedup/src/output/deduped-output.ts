@@ -12,18 +12,17 @@ import {
   type MergeReason,
   type SamplesHeaders,
 } from '@tandem/records';
-import { encodingOf } from '@tandem/remote-write';
+import { compressAs, encodingOf, staleMarkers } from '@tandem/remote-write';
 
 import type { PartitionContext } from '../context.ts';
 import type { ElectionTable } from '../election/election-table.ts';
 import { type ReplicaRecord, tableKeyOf } from '../replica-record.ts';
 import type { PartitionSettings } from '../settings/partition-settings.ts';
-import { type Body, type Part, selectSamples } from './bodies.ts';
-import type { DedupedHistory } from './deduped-history.ts';
+import { type Body, type Part, readBody, selectSamples } from './bodies.ts';
+import type { DedupedHistory, HistoryRecord } from './deduped-history.ts';
 import type { EmittedSamples } from './emitted-samples.ts';
-import type { PassedRecords } from './passed-records.ts';
 import type { SeriesIndex } from './series-index.ts';
-import type { SkimmedSamples } from './skimmed-samples.ts';
+import type { SupplyingReplica } from './sources.ts';
 import { tallyKeyOf } from './tally.ts';
 import type { Transaction } from './transaction.ts';
 import type { Watermark } from './watermark.ts';
@@ -36,8 +35,6 @@ export interface FilterState {
   readonly index: SeriesIndex;
   readonly history: DedupedHistory;
   readonly emitted: EmittedSamples;
-  readonly passed: PassedRecords;
-  readonly skimmed: SkimmedSamples;
   readonly watermark: Watermark;
   /** The newest sample written to this partition of `deduped`, Unix ms, or `-Infinity`. */
   highTimestampMs: number;
@@ -54,16 +51,21 @@ export interface OutputOptions extends PartitionContext {
   readonly unwritten: () => readonly Transaction[];
 }
 
+/** The record of `samples` that is being processed. */
+export interface Position {
+  readonly transaction: Transaction;
+  readonly offset: number;
+  /** The partition's clock, Unix ms. */
+  readonly nowMs: number;
+}
+
 /** The part of an input record that is emitted. */
 interface EmittedPart {
   readonly headers: SamplesHeaders;
   readonly epoch: number | undefined;
   readonly part: Part;
-  /** The newest timestamp that the replica has sent, Unix ms. */
-  readonly seenMs?: number | undefined;
-  /** The offset at which it was decided, if the part fills a hole or has waited for that. */
+  /** At which offset and why it is emitted, unless it passes on arrival. */
   readonly fill?: number | undefined;
-  /** Why the merge has emitted it, unless it passed on arrival. */
   readonly reason?: MergeReason;
   /** Whether the samples of the part are older than their series' last one. */
   readonly outOfOrder?: boolean;
@@ -73,13 +75,18 @@ type Open<Headers> = { -readonly [Header in keyof Headers]: Headers[Header] };
 type OpenHeaders = Open<DedupedHeaders>;
 type InputRecord = Pick<LogRecord, 'offset' | 'key'>;
 
+interface Written {
+  readonly record: HistoryRecord;
+  readonly headers: DedupedHeaders;
+}
+
 /** Writes a part to `deduped` with the same partition and key as its input record. */
 export function writeDeduped(
   options: OutputOptions,
   transaction: Transaction,
   source: InputRecord,
   passed: EmittedPart,
-): void {
+): Written {
   const { state, metrics, logger, topics, partition } = options;
   const { part, outOfOrder } = passed;
   const { minTimestampMs, maxTimestampMs: timestampMs } = part;
@@ -107,11 +114,13 @@ export function writeDeduped(
       );
     });
   }
-  if (timestampMs === undefined || minTimestampMs === undefined) return;
-  state.highTimestampMs = Math.max(state.highTimestampMs, timestampMs);
-  state.index.advanced(key, timestampMs);
-  if (outOfOrder === true) return;
-  if (minTimestampMs <= state.watermark.currentMs) transaction.afterCommit(() => metrics.late.inc());
+  if (timestampMs !== undefined && minTimestampMs !== undefined) {
+    state.highTimestampMs = Math.max(state.highTimestampMs, timestampMs);
+    state.index.advanced(key, timestampMs);
+    const isLate = outOfOrder !== true && minTimestampMs <= state.watermark.currentMs;
+    if (isLate) transaction.afterCommit(() => metrics.late.inc());
+  }
+  return { record, headers };
 }
 
 /** Writes future samples, which forward sends as it does late ones. The record names no cluster and moves no clock. */
@@ -160,9 +169,8 @@ function markWithoutSender({ elections }: FilterState, { isLabel }: SamplesHeade
 
 /** Passes a record to its clock, and adds the clock's verdict to its headers. */
 function moveClock({ watermark, elections }: FilterState, key: string, headers: Open<AgentNote> | OpenHeaders): void {
-  const { sampleMs, markerMs } = watermark.heldBy(key);
+  const sampleMs = watermark.heldBy(key);
   if (sampleMs !== Infinity) headers.heldFromMs = sampleMs;
-  if (markerMs !== Infinity) headers.heldMarkerMs = markerMs;
   const ownMs = watermark.aheadOf(key, headers.agent);
   if (ownMs !== undefined) headers.ownWatermarkMs = ownMs;
   watermark.passed(key, headers, elections.nowMs);
@@ -204,25 +212,66 @@ export function bodyOf({ state }: OutputOptions, { record, headers }: ReplicaRec
   return { headers, value: record.value, replicaLabel };
 }
 
-/**
- * Writes the samples at some positions of an earlier record. They count as filled if `fill` is set, and otherwise as
- * caught up after the election. Returns false if the body is unreadable.
- */
-export function writeWaited(
+/** Writes a part that has not passed the filter, and enters it into the series index as a takeover would. */
+function writeAdded(options: OutputOptions, transaction: Transaction, source: InputRecord, passed: EmittedPart): void {
+  const { index, history } = options.state;
+  const key = tableKeyOf(source.key);
+  const { record, headers } = writeDeduped(options, transaction, source, passed);
+  history.recall(record, headers, key, index, index.targets(key));
+}
+
+/** Writes the samples at some positions of an earlier record, which the ledger has counted as dropped on arrival. */
+export function writeEarlier(
   options: OutputOptions,
   transaction: Transaction,
   entry: ReplicaRecord,
   positions: readonly number[],
-  how: Omit<EmittedPart, 'headers' | 'part'>,
-): boolean {
+  cause: Required<Pick<EmittedPart, 'epoch' | 'reason' | 'fill'>>,
+): void {
   const { record, headers } = entry;
-  const body = selectSamples(bodyOf(options, entry, how.epoch !== undefined), options.settings, positions);
-  if (!body.ok) return false;
-  for (const part of body.parts) writeDeduped(options, transaction, record, { headers, part, ...how });
+  const body = selectSamples(bodyOf(options, entry, cause.epoch !== undefined), options.settings, positions);
+  if (!body.ok) return reportUnreadable(options, transaction, record);
+  for (const part of body.parts) writeAdded(options, transaction, record, { headers, part, ...cause });
   const emitted = body.keptSamples;
-  if (how.fill !== undefined) transaction.tally.count(tallyKeyOf(record, headers), { emitted, filled: emitted });
-  else transaction.tally.count(tallyKeyOf(record, headers, how.epoch), { emitted, caughtUp: emitted });
-  return true;
+  const { tally } = transaction;
+  if (cause.reason === 'election') tally.count(tallyKeyOf(record, headers, cause.epoch), { emitted, caughtUp: emitted });
+  else tally.count(tallyKeyOf(record, headers), { emitted, filled: emitted });
+}
+
+/**
+ * Writes stale markers that no replica has sent, in the name of the elected one.
+ *
+ * @param entry has the labels of their series
+ * @param markerOf returns the timestamp of a series' marker, if it gets one
+ */
+export function writeMarkers(
+  options: OutputOptions,
+  { transaction, offset, nowMs }: Position,
+  entry: ReplicaRecord,
+  { replica, epoch }: SupplyingReplica,
+  markerOf: (high: number, low: number) => number | undefined,
+): void {
+  const { record } = entry;
+  const body = bodyOf(options, entry);
+  const result = readBody(body, options.settings, (protocol, data) =>
+    staleMarkers(protocol, data, { replicaLabel: body.replicaLabel, markerOf }),
+  );
+  if (!result.ok) return reportUnreadable(options, transaction, record);
+  const { markers, minTimestampMs, maxTimestampMs } = result;
+  if (markers === 0 || record.value === null || entry.headers.pair === undefined) return;
+  const value = compressAs(encodingOf(record.value), result.body);
+  const part = { value, samples: markers, minTimestampMs, maxTimestampMs };
+  const headers = { ...entry.headers, pair: { ...entry.headers.pair, replica }, receivedAtMs: nowMs };
+  writeAdded(options, transaction, { offset, key: record.key }, { headers, epoch, part, reason: 'orphan', fill: offset });
+  transaction.tally.count(tallyKeyOf({ timestampMs: nowMs }, headers, epoch), { emitted: markers, markers });
+  transaction.afterCommit(() => options.metrics.orphans.inc(markers));
+}
+
+function reportUnreadable({ metrics, logger, partition }: OutputOptions, transaction: Transaction, { offset }: InputRecord): void {
+  transaction.afterCommit(() => {
+    metrics.fillForgotten.inc();
+    logger.warn({ partition, offset }, 'cannot emit samples of an earlier record: its body is unreadable');
+  });
 }
 
 /** Writes a watermark to `deduped`, after everything emitted so far. */
@@ -270,7 +319,7 @@ export function writeLoss(
 }
 
 function buildHeaders({ partition, state }: OutputOptions, source: InputRecord, passed: EmittedPart): OpenHeaders {
-  const { headers, epoch, part, outOfOrder, fill, seenMs, reason } = passed;
+  const { headers, epoch, part, outOfOrder, fill, reason } = passed;
   const { pair, shard } = headers;
   const { minTimestampMs, maxTimestampMs } = part;
   const output: OpenHeaders = {
@@ -291,7 +340,6 @@ function buildHeaders({ partition, state }: OutputOptions, source: InputRecord, 
   if (state.highTimestampMs !== -Infinity) output.highTimestampMs = state.highTimestampMs;
   if (fill !== undefined) output.fill = fill;
   if (reason !== undefined) output.reason = reason;
-  if (seenMs !== undefined) output.seenTimestampMs = seenMs;
   if (state.watermark.currentMs !== -Infinity) output.watermarkMs = state.watermark.currentMs;
   if (outOfOrder === true) output.outOfOrder = true;
   return output;

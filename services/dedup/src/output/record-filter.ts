@@ -7,7 +7,6 @@ import { type ReplicaRecord, tableKeyOf } from '../replica-record.ts';
 import { type Body, type Part, rewriteBody, runsOf, selectSamples } from './bodies.ts';
 import { BodySamples } from './body-samples.ts';
 import { bodyOf, type OutputOptions, writeDeduped } from './deduped-output.ts';
-import type { Origin } from './emitted-targets.ts';
 import { writeReject } from './rejects.ts';
 import { RepeatTracker, type SampleGate } from './repeat-tracker.ts';
 import { tallyKeyOf } from './tally.ts';
@@ -24,21 +23,25 @@ interface FilterOptions extends OutputOptions {
 }
 
 /** A record that reaches the filter, and how it does. */
-interface Passage extends ReplicaRecord {
+export interface Passage extends ReplicaRecord {
   readonly transaction: Transaction;
   /** This is absent for non-HA records. */
-  readonly epoch?: number;
-  /** The newest timestamp that the replica has sent, Unix ms. */
-  readonly seenMs?: number | undefined;
+  readonly epoch?: number | undefined;
   /** The targets of the samples, if the caller has looked them up. */
   readonly runs?: TargetRuns;
-  /** Lets the merge hold samples back. Without it, every sample that is newer than its series' last one passes. */
-  readonly gate?: SampleGate | undefined;
-  /** Whether a clock may have stamped the replica's newer samples so far ahead that the store has refused them. */
-  readonly mayFollowWrongClock?: boolean;
   /** The record waited in the log for an election, and its samples were counted as dropped on arrival. */
   readonly readAgain?: boolean;
 }
+
+/** What is known of a record's sender. */
+interface Sending {
+  /** Without any, every sample that is newer than its series' last one passes. */
+  readonly gates: readonly SampleGate[];
+  /** The newest timestamp of its earlier records, Unix ms, or `-Infinity`. */
+  readonly reachedMs: number;
+}
+
+const UNKNOWN_SENDER: Sending = { gates: [], reachedMs: -Infinity };
 
 /** Why samples that are no repeats go to `rejects`. */
 const LATE = {
@@ -60,9 +63,9 @@ export class RecordFilter {
    * Filters and emits a record, first extending the series index if the record reaches back beyond it. Returns a
    * promise only if it has to read the log.
    */
-  pass(passage: Passage): Promise<void> | undefined {
+  pass(passage: Passage, sending = UNKNOWN_SENDER): Promise<void> | undefined {
     const reading = this.prepare(passage);
-    return reading === undefined ? this.#judge(passage) : reading.then(() => this.#judge(passage));
+    return reading === undefined ? this.#judge(passage, sending) : reading.then(() => this.#judge(passage, sending));
   }
 
   /** Makes the series index cover a record, and some time before it. This may replace the table of its key. */
@@ -86,10 +89,10 @@ export class RecordFilter {
     return this.#options.unwritten().flatMap((transaction) => transaction.outputs);
   }
 
-  #judge(passage: Passage): Promise<void> | undefined {
+  #judge(passage: Passage, { gates, reachedMs }: Sending): Promise<void> | undefined {
     const { settings, state } = this.#options;
     const { index } = state;
-    const { record, headers, transaction, epoch, seenMs, gate } = passage;
+    const { record, headers, transaction, epoch } = passage;
     const { tenant, pair, receivedAtMs } = headers;
     if (record.value === null) {
       this.#reject(passage, 'no-value', 'the record has no value');
@@ -105,25 +108,25 @@ export class RecordFilter {
     }
     const key = tableKeyOf(record.key);
     const table = index.table(key);
-    table.setSource(index.sources(key).idOf(epoch, pair?.replica), seenMs);
+    table.setSource(index.sources(key).idOf(epoch, pair?.replica), epoch === undefined ? NaN : receivedAtMs);
     const clusterId = pair === undefined || epoch === undefined ? undefined : clusterIdOf(tenant, pair.cluster);
     const rule = state.activeSettings.rules(record.offset).outOfOrder(tenant, clusterId);
-    const origin = originOf(passage);
-    const runs = passage.runs ?? (origin && runsOf(body, settings));
-    const ahead = rule === 'pass' && passage.mayFollowWrongClock === true ? table : index.ahead(key);
-    const order = new RepeatTracker({ table, samples, gate, runs, rule, ahead, headers });
+    const order = new RepeatTracker({ table, samples, gates, rule, ahead: index.ahead(key), headers });
     order.judge();
     const { dropped } = order;
-    if (origin && runs) {
-      index.targets(key).noteBody(samples, runs, origin, receivedAtMs, dropped);
-      this.#options.watches.get(clusterId ?? '')?.sentByElected(origin.replica, runs.keys);
+    if (pair !== undefined && clusterId !== undefined && headers.span !== undefined) {
+      const runs = passage.runs ?? runsOf(body, settings);
+      index.targets(key).noteBody(samples, runs);
+      this.#options.watches.get(clusterId)?.sentByElected(pair.replica, runs.keys);
     }
     const inOrder = dropped.length === 0 ? whole : rewriteBody(body, settings, new SampleIndexFilter(false, dropped));
     if (!inOrder.ok) return this.#undo(passage, inOrder);
     for (const part of inOrder.parts)
-      writeDeduped(this.#options, transaction, record, { headers, epoch, seenMs, part });
+      writeDeduped(this.#options, transaction, record, { headers, epoch, part });
     if (order.passed.length + order.possibleRepeats.length + order.tooLate.length + order.refused.length > 0) {
-      return this.#passOutOfOrder(passage, body, order, whole.keptSamples);
+      const newestMs = Math.max(reachedMs, Math.min(headers.span?.maxTimestampMs ?? -Infinity, receivedAtMs));
+      const isLateReading = rule === 'pass' && epoch !== undefined;
+      return this.#passOutOfOrder(passage, body, order, whole.keptSamples, isLateReading ? newestMs : -Infinity);
     }
     this.#count(passage, order, whole.keptSamples, 0);
     return undefined;
@@ -153,10 +156,9 @@ export class RecordFilter {
   }
 
   /** Rewrites a body once more to emit its out-of-order samples in a separate record. */
-  async #passOutOfOrder(passage: Passage, body: Body, order: RepeatTracker, samples: number): Promise<void> {
+  async #passOutOfOrder(passage: Passage, body: Body, order: RepeatTracker, samples: number, reachedMs: number): Promise<void> {
     const { record, headers, transaction, epoch } = passage;
     const source = { epoch: epoch ?? 0, replica: epoch === undefined ? '' : (headers.pair?.replica ?? '') };
-    const reachedMs = order.rule === 'pass' ? (originOf(passage)?.seenMs ?? -Infinity) : -Infinity;
     const range = { ...source, reachedMs, key: tableKeyOf(record.key), unwritten: this.#unwritten() };
     const { taken, ofOthers } = await this.#options.state.emitted.takeNew(order.undecided(), range, (sample) =>
       order.mayPass(sample),
@@ -214,10 +216,4 @@ export class RecordFilter {
     const table = this.#options.state.index.table(tableKeyOf(record.key));
     this.#options.watches.get(clusterIdOf(tenant, pair.cluster))?.filtered(pair.replica, notNewer - passed, table);
   }
-}
-
-/** Returns `undefined` for a non-HA record, and for one without samples. */
-function originOf({ headers: { pair, span, receivedAtMs }, epoch, seenMs }: Passage): Origin | undefined {
-  if (pair === undefined || epoch === undefined || span === undefined) return undefined;
-  return { replica: pair.replica, epoch, seenMs: seenMs ?? Math.min(span.maxTimestampMs, receivedAtMs) };
 }

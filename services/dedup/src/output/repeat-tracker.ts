@@ -6,7 +6,6 @@ import {
   SLOWEST_SCRAPE_MS,
 } from '@tandem/prometheus/series';
 import type { SamplesHeaders } from '@tandem/records';
-import type { TargetRuns } from '@tandem/remote-write';
 
 import type { OutOfOrderRule } from '../settings/output-settings.ts';
 import type { BodySamples } from './body-samples.ts';
@@ -16,27 +15,30 @@ import type { PossibleRepeat } from './emitted-samples.ts';
 const OUT_OF_ORDER_WINDOW_MS = 3_600_000;
 
 /**
- * A sample is held back as `seam` while its target still has a source from an earlier epoch, and else as `fill`. It is
- * a `repeat` if the gate holds a copy of it.
+ * A gate drops a sample as `seam` if another replica's has taken its place, and as `repeat` if it holds a copy. A sample
+ * that waits counts as `fill`.
  */
 export type HoldReason = 'seam' | 'fill' | 'repeat';
 
-/** Decides which samples of the elected replica pass on arrival. A run is an index into the body's `TargetRuns`. */
+/** Keeps some samples from passing on arrival. */
 export interface SampleGate {
+  /**
+   * Which samples it is asked about. `changes` spares it those that continue a series of the same source, `holes` only
+   * those that also keep the interval.
+   */
+  readonly sees: 'changes' | 'holes' | 'all';
   /** Looks at a body before any of it is recorded. */
-  plan(samples: BodySamples, runs: TargetRuns): void;
-  /** Checks whether those samples of a run pass that plainly continue their series. `hold` decides on the others. */
-  passesWhole(run: number): boolean;
+  plan?(samples: BodySamples): void;
   /** Returns the reason for holding a sample back, or `undefined` to leave it to the filter. */
-  hold(run: number, row: number, samples: BodySamples, index: number): HoldReason | undefined;
+  hold(row: number, samples: BodySamples, position: number): HoldReason | undefined;
 }
 
 interface RepeatTrackerOptions {
   readonly table: SeriesTable;
   readonly samples: BodySamples;
-  readonly gate: SampleGate | undefined;
-  readonly runs: TargetRuns | undefined;
-  /** The key's timestamps that are far ahead, or may be. */
+  /** The first that holds a sample back decides. */
+  readonly gates: readonly SampleGate[];
+  /** The key's timestamps that are far ahead. */
   readonly ahead: SeriesTable | undefined;
   readonly headers: Pick<SamplesHeaders, 'receivedAtMs' | 'pair'>;
   readonly rule: OutOfOrderRule;
@@ -47,7 +49,7 @@ export class RepeatTracker {
   readonly #options: RepeatTrackerOptions;
   /** The positions of the samples that are not emitted in order, ascending. */
   readonly dropped: number[] = [];
-  /** The number of samples that the gate held back. */
+  /** The number of samples that the gates held back. */
   readonly held: Record<HoldReason, number> = { seam: 0, fill: 0, repeat: 0 };
   /** The number of out-of-order samples, emitted or not. */
   outOfOrder = 0;
@@ -67,33 +69,23 @@ export class RepeatTracker {
   }
 
   judge(): void {
-    const { samples, gate, runs } = this.#options;
-    let from = 0;
-    if (gate !== undefined && runs !== undefined) {
-      gate.plan(samples, runs);
-      for (const [run, count] of runs.counts.entries()) {
-        const to = Math.min(samples.length, from + count);
-        this.#judgeRun(run, from, to);
-        from = to;
-      }
-    }
-    this.#judgeRun(-1, from, samples.length);
-  }
-
-  #judgeRun(run: number, from: number, to: number): void {
-    const { table, samples, gate } = this.#options;
-    for (let position = from; position < to; position++) {
-      if (run < 0 || gate?.passesWhole(run) === true) position = table.continueAll(samples, position, to, run >= 0);
-      if (position < to) this.#judgeOne(run, position);
+    const { table, samples, gates } = this.#options;
+    for (const gate of gates) gate.plan?.(samples);
+    const seesHoles = gates.some(({ sees }) => sees !== 'changes');
+    for (let position = 0; position < samples.length; position++) {
+      const seesAll = seesHoles && gates.some(({ sees }) => sees === 'all');
+      if (!seesAll) position = table.continueAll(samples, position, samples.length, seesHoles);
+      if (position < samples.length) this.#judgeOne(position);
     }
   }
 
-  #judgeOne(run: number, position: number): void {
-    const { table, samples, gate } = this.#options;
+  #judgeOne(position: number): void {
+    const { table, samples, gates } = this.#options;
     const row = table.rowOf(samples.high(position), samples.low(position));
     const timestampMs = samples.timestampMs(position);
     const order = table.orderOf(row, timestampMs);
-    const reason = gate?.hold(run, row, samples, position);
+    let reason: HoldReason | undefined;
+    for (const gate of gates) reason ??= gate.hold(row, samples, position);
     if (order === 'newer' && reason === undefined) {
       table.record(row, timestampMs, samples.value(position), samples.isStale(position));
       return;
@@ -101,9 +93,7 @@ export class RepeatTracker {
     this.dropped.push(position);
     const sample = { high: samples.high(position), low: samples.low(position), timestampMs, position };
     if (order !== 'newer' && this.#isBehindWrongClock(sample)) {
-      // The request may just be late. Dedup then drops this sample if it has already emitted a standby's for that scrape.
-      const twinMs = this.#options.ahead === table ? halfIntervalMs(table.timestampsOf(row)) : 0;
-      this.possibleRepeats.push({ ...sample, isBehindWrongClock: true, twinMs });
+      this.possibleRepeats.push({ ...sample, isBehindWrongClock: true, twinMs: 0 });
       return;
     }
     if (reason !== undefined) this.held[reason]++;
@@ -163,10 +153,6 @@ export class RepeatTracker {
     return behindMs > 0 && behindMs <= OUT_OF_ORDER_WINDOW_MS && !isFarAhead(timestampMs, headers.receivedAtMs);
   }
 
-  get rule(): OutOfOrderRule {
-    return this.#options.rule;
-  }
-
   /** Checks whether a sample that is out of order may be emitted. */
   mayPass(sample: Omit<PositionedSample, 'position'> & Partial<Undecided>): boolean {
     return this.#options.rule === 'pass' || sample.isBehindWrongClock === true || this.#isBehindOnlyItsEnd(sample);
@@ -207,13 +193,6 @@ export class RepeatTracker {
     const passed = new Set(this.passed.map(sampleKey));
     return this.possibleRepeats.filter((sample) => !passed.has(sampleKey(sample)));
   }
-}
-
-/** Returns half a series' scrape interval, or 0 if it has under four samples. The median ignores one leap of a clock. */
-function halfIntervalMs([first = NaN, second = NaN, third = NaN, fourth = NaN]: readonly number[]): number {
-  if (Number.isNaN(fourth)) return 0;
-  const [, medianMs = 0] = [first - second, second - third, third - fourth].sort((a, b) => a - b);
-  return Math.floor(medianMs / 2);
 }
 
 type PositionedSample = Pick<PossibleRepeat, 'high' | 'low' | 'timestampMs' | 'position'>;

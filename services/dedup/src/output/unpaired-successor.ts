@@ -26,14 +26,3 @@ export function goesOnUnpaired(index: SeriesIndex, { tenant, cluster }: ClusterN
   }
   return surplus > 0;
 }
-
-/** Returns a function that finds the newest sample without a replica label of a row in a pair's table, or −∞. */
-export function unpairedTimesOf(index: SeriesIndex, { tenant, cluster }: ClusterName): (row: number) => number {
-  const unpairedKey = tableKeyOf(singleKey(tenant, cluster));
-  const key = tableKeyOf(clusterKey(tenant, cluster));
-  return (row) => {
-    if (index.highMs(unpairedKey) === -Infinity) return -Infinity;
-    const own = index.table(key);
-    return index.table(unpairedKey).get(own.high(row), own.low(row)) ?? -Infinity;
-  };
-}

@@ -4,19 +4,11 @@ import { type DedupedHeaders, requestSpanOf } from '@tandem/records';
 import type { WatermarkSettings } from '../settings/output-settings.ts';
 import { ClusterClock, type Delivery } from './cluster-clock.ts';
 
-/** A key has series that wait for a standby. None of their pending samples is at or before `lastMs`, Unix ms. */
+/** A key has series that wait for an overtaken request. None of their pending samples is at or before `lastMs`, Unix ms. */
 export interface WatermarkHold {
   readonly key: string;
   readonly lastMs: number;
 }
-
-/** The oldest sample and the oldest stale marker that a key holds back, Unix ms, or `Infinity`. */
-export interface Held {
-  readonly sampleMs: number;
-  readonly markerMs: number;
-}
-
-export const NOTHING_HELD: Held = { sampleMs: Infinity, markerMs: Infinity };
 
 /** The minimum log time between two watermarks. */
 const INTERVAL_MS = 1000;
@@ -30,7 +22,7 @@ const FORGET_MS = 2 * 3_600_000;
 const MAX_AGENTS = 1024;
 
 /** These stale markers are backdated, or dedup's own, so their age says nothing about the sender. */
-const OF_MARKERS: ReadonlySet<string | undefined> = new Set(['orphan', 'lacking', 'ended']);
+const OF_MARKERS: ReadonlySet<string | undefined> = new Set(['orphan', 'end']);
 
 type Emitted = Pick<
   DedupedHeaders,
@@ -50,7 +42,7 @@ interface Key {
  * on takeovers as well as on the log, but its guarantee holds regardless.
  */
 export class Watermark {
-  readonly #held = new Map<string, Held>();
+  readonly #held = new Map<string, number>();
   readonly #settings: WatermarkSettings;
   /** By {@link clockKeyOf}. */
   readonly #keys = new Map<string, Key>();
@@ -75,16 +67,16 @@ export class Watermark {
   }
 
   /**
-   * Returns what a key holds back although the pace of its series does not announce it. A consumer that runs ahead
-   * of the watermark cannot tell that such a sample is missing.
+   * Returns the oldest sample that a key holds back although the pace of its series does not announce it, or `Infinity`.
+   * A consumer that runs ahead of the watermark cannot tell that such a sample is missing.
    */
-  heldBy(key: string): Held {
-    return this.#held.get(key) ?? NOTHING_HELD;
+  heldBy(key: string): number {
+    return this.#held.get(key) ?? Infinity;
   }
 
-  setHeld(key: string, held: Held): void {
-    if (Math.min(held.sampleMs, held.markerMs) === Infinity) this.#held.delete(key);
-    else this.#held.set(key, held);
+  setHeld(key: string, sampleMs: number): void {
+    if (sampleMs === Infinity) this.#held.delete(key);
+    else this.#held.set(key, sampleMs);
   }
 
   /** Applies a hold before the next look at all of them, so that a clock does not pass it meanwhile. */
@@ -95,11 +87,6 @@ export class Watermark {
   /** Returns the last sample of the series of a key that wait (Unix ms), or ∞. */
   holdOf(key: string): number {
     return this.#holds.get(key) ?? Infinity;
-  }
-
-  noteHeld(key: string, sampleMs: number, markerMs = Infinity): void {
-    const known = this.heldBy(key);
-    this.setHeld(key, { sampleMs: Math.min(sampleMs, known.sampleMs), markerMs: Math.min(markerMs, known.markerMs) });
   }
 
   /** Returns the watermark that a key would have alone, if other keys hold the partition's back. */
@@ -154,7 +141,7 @@ export class Watermark {
 
   /** Notes a record that is emitted at log time `nowMs`. */
   passed(key: string, record: Emitted, nowMs: number): void {
-    const heldMs = Math.min(this.#holds.get(key) ?? Infinity, this.heldBy(key).sampleMs);
+    const heldMs = Math.min(this.#holds.get(key) ?? Infinity, this.heldBy(key));
     this.#note(key, record, nowMs, (clock, delivery) => clock.note(delivery, heldMs));
   }
 

@@ -132,7 +132,7 @@ export class ClaimWorker implements LeaseHolder, HeldElections {
       }
       this.offerSettings();
       const { samples } = this;
-      this.#restartIdleClock = samples && idleClock(context, samples.keeper, () => samples.waitingTenant);
+      this.#restartIdleClock = samples && idleClock(context, samples.keeper, () => samples.dueWork);
       watchIdle(context, processor.keeper).catch((error: unknown) => loop.fail(error));
       await loop.run(processor);
     } catch (error) {

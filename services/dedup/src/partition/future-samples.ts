@@ -2,7 +2,7 @@ import { clusterIdOf } from '@tandem/records';
 
 import { isElectable } from '../election/cluster-state.ts';
 import { FutureTracker } from '../election/future-tracker.ts';
-import type { PartitionMerges } from '../merge/partition-merges.ts';
+import type { Trackers } from '../merge/trackers.ts';
 import { rewriteBody } from '../output/bodies.ts';
 import { bodyOf, type OutputOptions, writeFuture } from '../output/deduped-output.ts';
 import { writeReject } from '../output/rejects.ts';
@@ -16,12 +16,12 @@ const KEEP_ALL = { advance: (): boolean => true };
 /** Passes one copy of the records with the header `future` to the stores. No election, series or clock hears of them. */
 export class FutureSamples {
   readonly #options: OutputOptions;
-  readonly #merges: Pick<PartitionMerges, 'get'>;
+  readonly #trackers: Pick<Trackers, 'get'>;
   readonly #tracker = new FutureTracker();
 
-  constructor(options: OutputOptions, merges: Pick<PartitionMerges, 'get'>) {
+  constructor(options: OutputOptions, trackers: Pick<Trackers, 'get'>) {
     this.#options = options;
-    this.#merges = merges;
+    this.#trackers = trackers;
   }
 
   process(entry: ReplicaRecord, transaction: Transaction): void {
@@ -35,7 +35,7 @@ export class FutureSamples {
       const streamId = shardIdOf(headers) ?? clusterIdOf(tenant, pair.cluster);
       const sent = { streamId, replica: pair.replica, timestampMs: elections.nowMs };
       const { failoverTimeoutMs } = activeSettings.current.elections;
-      if (!this.#tracker.accepts(sent, this.#merges.get(streamId)?.state, failoverTimeoutMs)) {
+      if (!this.#tracker.accepts(sent, this.#trackers.get(streamId)?.state, failoverTimeoutMs)) {
         tally.dropped(tallyKey, 'standby', samples);
         return;
       }

@@ -18,17 +18,22 @@ export function isClockRecord({ pair, samples }: SamplesHeaders, value: Uint8Arr
   return pair === undefined && samples === 0 && value?.length === 1;
 }
 
+/** A tick has work for a tenant from a log time on, Unix ms. */
+export interface DueWork {
+  readonly tenant: string;
+  readonly atMs: number;
+}
+
 /**
- * Appends an empty request to an idle partition while samples wait in it. Waits end in log time so that every replay
- * ends them alike, and without a record they would never end. Every version reads an empty request and emits nothing.
+ * Appends an empty request to an idle partition once work is due in it. That goes by log time so that every replay does
+ * the same, and without a record it would never come.
  *
- * @param waitingTenant returns the tenant of a stream that waits for log time, if there is one
  * @returns a function that starts counting the idle time again
  */
 export function idleClock(
   context: ClaimContext,
   { state }: ElectionKeeper,
-  waitingTenant: () => string | undefined,
+  dueWork: () => DueWork | undefined,
 ): () => void {
   const { appender, loop, clock, now, logger, signal } = context;
   const { topic, partition } = sourceOf(context);
@@ -39,13 +44,18 @@ export function idleClock(
   };
   const append = (): void => {
     // A partition that is still at work commits again, which restarts the clock.
-    const tenant = loop.isIdle && now() > state.elections.nowMs ? waitingTenant() : undefined;
-    if (tenant === undefined) return;
+    const due = loop.isIdle && now() > state.elections.nowMs ? dueWork() : undefined;
+    if (due === undefined) return;
+    const { tenant, atMs } = due;
+    if (now() < atMs) {
+      cancel = clock.schedule(append, Math.max(IDLE_MS, atMs - now()));
+      return;
+    }
     const headers = encodeSamplesHeaders({ tenant, protocol: '1.0', samples: 0, receivedAtMs: now(), downTargets: [] });
     const record = { topic, partition, key: tenantKey(tenant), value: compress(new Uint8Array()), headers };
     appender.append([record]).catch((error: unknown) => {
       if (signal.aborted) return;
-      logger.warn({ error, partition }, 'cannot move log time on, so samples that wait for a standby stay in the log');
+      logger.warn({ error, partition }, 'cannot move log time on, so samples that are due stay in the log');
       restart();
     });
   };

@@ -2,20 +2,23 @@ import type { LogRecord } from '@tandem/log';
 import { barrierRecord, decodeSamplesHeaders, readHeader, senderRecord } from '@tandem/records';
 
 import { ClusterLife } from '../senders/cluster-life.ts';
-import { fillStatus, type ShardStatus } from '../clusters/cluster-status.ts';
+import type { ShardStatus } from '../clusters/cluster-status.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
-import { PartitionMerges } from '../merge/partition-merges.ts';
-import type { StreamMerge } from '../merge/stream-merge.ts';
+import type { SkimmedSamples } from '../input/skimmed-samples.ts';
 import { clusterStream, type StreamState } from '../merge/stream.ts';
-import { type ClusterWait, UnpairedOrder } from '../order/unpaired-order.ts';
+import type { Tracker } from '../merge/tracker.ts';
+import { Trackers } from '../merge/trackers.ts';
+import { OrderKeeper } from '../order/order-keeper.ts';
 import {
   type FilterState,
   type OutputOptions,
+  type Position,
   writeClusterEnd,
   writeLoss,
   writeWatermark,
 } from '../output/deduped-output.ts';
 import { type OpenLedger, PartitionLedger } from '../output/ledger.ts';
+import type { PassedRecords } from '../output/passed-records.ts';
 import { RecordFilter } from '../output/record-filter.ts';
 import { writeReject } from '../output/rejects.ts';
 import { tallyKeyOf } from '../output/tally.ts';
@@ -32,7 +35,8 @@ import type { StoredShard } from '../spread/shard-records.ts';
 import type { ClaimContext, ClaimState } from './claim-state.ts';
 import { ElectionKeeper } from './election-keeper.ts';
 import { FutureSamples } from './future-samples.ts';
-import { isClockRecord } from './idle.ts';
+import { type DueWork, isClockRecord } from './idle.ts';
+import { recallInput } from './recall-input.ts';
 
 /** The state of a `samples` partition, derived from the log up to the committed position. */
 interface PartitionState extends ClaimState, FilterState {
@@ -53,16 +57,14 @@ interface Restored {
 export class PartitionProcessor {
   readonly state: PartitionState;
   readonly keeper: ElectionKeeper;
-  readonly merges: PartitionMerges;
-  readonly order: UnpairedOrder;
+  readonly trackers: Trackers;
+  readonly order: OrderKeeper;
   readonly shards: ShardFollowers;
   readonly #options: ClaimContext & OutputOptions & Pick<ClaimState, 'watches'>;
   readonly #ledger: PartitionLedger;
   readonly #unpaired: UnpairedWatch;
   readonly #agents: AgentKeeper;
   readonly #future: FutureSamples;
-  /** The stored state of a stream includes the records up to this offset. */
-  #processedOffset = 0;
 
   constructor(context: ClaimContext, state: PartitionState, { ledger, shards, streams, agents, partitions }: Restored) {
     const { loop } = context;
@@ -70,27 +72,26 @@ export class PartitionProcessor {
     const filter = new RecordFilter(options);
     this.state = state;
     this.#options = options;
-    this.order = new UnpairedOrder(options, filter);
+    this.order = new OrderKeeper(options, filter);
     this.#unpaired = new UnpairedWatch(options, state.senders);
     const { elections, silences, activeSettings } = state;
     const life = new ClusterLife(state, context.settings);
     this.#agents = new AgentKeeper({ ...context, partitions, elections, silences, life, activeSettings }, agents);
     this.#ledger = new PartitionLedger(context, ledger);
-    const store = (streamId: string, transaction: Transaction): void => {
-      this.shards.store(streamId, this.#processedOffset, transaction);
-      this.keeper.store(streamId, this.#processedOffset, transaction);
+    const store = (streamId: string, { offset, transaction }: Position): void => {
+      this.shards.store(streamId, offset, transaction);
+      this.keeper.store(streamId, offset, transaction);
     };
-    this.merges = new PartitionMerges({ ...options, filter, store }, streams);
-    this.#future = new FutureSamples(options, this.merges);
+    this.trackers = new Trackers({ ...options, order: this.order, store }, streams);
+    this.#future = new FutureSamples(options, this.trackers);
     const commitEarly = (): Promise<Transaction> => loop.commitEarly();
-    this.shards = new ShardFollowers({ ...options, filter, merges: this.merges, commitEarly }, shards);
-    let windowMs = activeSettings.current.seamWindowMs;
+    this.shards = new ShardFollowers({ ...options, filter, trackers: this.trackers, commitEarly }, shards);
     this.keeper = new ElectionKeeper(context, state, {
-      elected: ({ clusterId, name }, { replica, epoch, previous }) =>
-        this.merges.elect(this.#mergeOf(clusterId, name), { replica, epoch }, { isSeam: previous !== undefined }),
-      vacated: ({ clusterId }) => this.merges.get(clusterId)?.follow(undefined),
+      elected: (change, { replica, epoch }) =>
+        this.trackers.elect(this.#trackerOf(change.clusterId, change.name), { replica, epoch }, change),
+      vacated: ({ clusterId }) => this.trackers.get(clusterId)?.follow(undefined),
       forgotten: ({ clusterId, transaction }, _epoch, why) => {
-        this.merges.forget(clusterId);
+        this.trackers.forget(clusterId);
         writeClusterEnd(options, transaction, clusterId, why === 'retired' ? 'retired' : 'noSender');
       },
       departureOf: (name, pair, isSilent) =>
@@ -99,49 +100,38 @@ export class PartitionProcessor {
       agents: this.#agents,
       configured: (record, transaction) => {
         this.shards.storeAll(record.offset, transaction);
-        for (const merge of this.merges.all) merge.reset();
-        if (activeSettings.current.seamWindowMs === 0 && windowMs > 0) this.merges.drain();
-        windowMs = activeSettings.current.seamWindowMs;
+        for (const tracker of this.trackers.all) tracker.configure();
       },
       restarted: (record, transaction) => {
         state.index.restart(record.timestampMs);
-        this.merges.restart(record.timestampMs);
+        for (const tracker of this.trackers.all) tracker.restart(record.timestampMs);
         this.order.restart();
         this.shards.storeAll(record.offset - 1, transaction);
       },
       stateOf: (clusterId) => {
-        const merge = this.merges.get(clusterId)?.state;
+        const merge = this.trackers.get(clusterId)?.state;
         return { merge, behindMs: merge && state.watermark.behindMs(keyText(merge.stream.key)) };
       },
     });
   }
 
-  /** A tenant whose samples wait for log time to pass. */
-  get waitingTenant(): string | undefined {
-    return this.order.waitingTenant ?? this.merges.awaitingTime()?.name.tenant;
+  /** Restores what follows from the last minutes of `samples`. */
+  recall(skimmed: SkimmedSamples, passed: PassedRecords): Promise<void> {
+    return recallInput({ options: this.#options, order: this.order, trackers: this.trackers }, skimmed, passed);
   }
 
-  /** The number of samples that are behind the committed position and have yet to be emitted. */
-  get waitingSamples(): number {
-    return this.waits.reduce((sum, { samples }) => sum + samples, 0);
-  }
-
-  /** The same by cluster. A cluster can occur several times. */
-  get waits(): readonly ClusterWait[] {
-    const merges = this.merges.all.filter(({ heldSamples }) => heldSamples > 0);
-    return [
-      ...merges.map(({ state, heldSamples }) => ({ ...state.stream.name, samples: heldSamples })),
-      ...this.order.waits,
-    ];
+  /** The first work that becomes due as log time passes, even without a record. */
+  get dueWork(): DueWork | undefined {
+    const [waiting] = this.order.waits;
+    return waiting === undefined ? this.trackers.nextDue() : { tenant: waiting.tenant, atMs: -Infinity };
   }
 
   get shardStatuses(): readonly ShardStatus[] {
-    return Array.from(this.shards.all, ([streamId, { name, state }]) => ({
+    return Array.from(this.shards.all, ([, { name, state }]) => ({
       ...name,
       partition: this.#options.partition,
       epoch: state.epoch,
       ...(state.kind === 'following' ? { elected: state.replica } : {}),
-      ...fillStatus(this.merges.get(streamId)?.state),
     }));
   }
 
@@ -151,24 +141,8 @@ export class PartitionProcessor {
 
   /** Processes the next record. Returns a promise only if it has to access the log. */
   process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
-    this.#processedOffset = record.offset - 1;
-    const guarding = this.merges.guard(record, transaction);
-    return guarding === undefined
-      ? this.#begin(record, transaction)
-      : guarding.then(() => this.#begin(record, transaction));
-  }
-
-  #begin(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     this.keeper.begin(record, transaction);
-    const before = this.merges.beforeRecord(record, transaction);
-    return before === undefined
-      ? this.#process(record, transaction)
-      : before.then(() => this.#process(record, transaction));
-  }
-
-  #process(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
     const beforeMs = this.state.elections.nowMs;
-    this.#processedOffset = record.offset;
     this.#advance(record, transaction);
     const handling = this.#handle(record, transaction);
     if (handling === undefined) return this.#after(record, beforeMs, transaction);
@@ -176,11 +150,14 @@ export class PartitionProcessor {
     return handling.then(() => this.#after(record, beforeMs, this.#options.unwritten().at(-1) ?? transaction));
   }
 
-  /** Emits the waiting samples that are due after a record. */
-  #after(record: LogRecord, beforeMs: number, transaction: Transaction): Promise<void> | undefined {
-    const releasing = this.order.afterRecord(record, beforeMs, transaction);
-    if (releasing === undefined) return this.merges.afterRecord(record, beforeMs, transaction);
-    return releasing.then(() => this.merges.afterRecord(record, beforeMs, transaction));
+  /** Emits what is due after a record. The first one in each second of log time is followed by a tick. */
+  #after({ offset }: LogRecord, beforeMs: number, transaction: Transaction): Promise<void> | undefined {
+    const { nowMs } = this.state.elections;
+    const position = { transaction, offset, nowMs };
+    const isTick = Math.floor(nowMs / 1000) !== Math.floor(beforeMs / 1000);
+    const releasing = this.order.afterRecord(position, isTick);
+    if (!isTick) return releasing;
+    return releasing === undefined ? this.trackers.tick(position) : releasing.then(() => this.trackers.tick(position));
   }
 
   #handle(record: LogRecord, transaction: Transaction): Promise<void> | undefined {
@@ -223,7 +200,7 @@ export class PartitionProcessor {
       this.#future.process({ record, headers }, transaction);
       return undefined;
     }
-    if (judged === undefined) return this.order.accept({ record, headers }, transaction);
+    if (judged === undefined) return this.order.accept({ record, headers, transaction });
     if (shardIdOf(headers) !== undefined) return this.shards.process({ record, headers }, transaction);
     const reserving = this.keeper.reserve(judged);
     if (reserving === undefined) return this.#processPaired(judged, { record, headers }, transaction);
@@ -246,35 +223,32 @@ export class PartitionProcessor {
     const { nowMs } = state.elections;
     state.emitted.advance(nowMs);
     this.#unpaired.advance(nowMs, transaction);
-    const watermarkMs = state.watermark.advance(nowMs, () => [...this.merges.holds(), ...this.order.holds()]);
+    const watermarkMs = state.watermark.advance(nowMs, () => this.order.holds());
     if (watermarkMs !== undefined) writeWatermark(this.#options, transaction, watermarkMs);
   }
 
-  /** Runs a record through its cluster's election, and hands it to the merge unless it is over a limit. */
+  /** Runs a record through its cluster's election, and hands it to the tracker unless it is over a limit. */
   #processPaired(judged: JudgedRecord, entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
     const { record, headers } = entry;
     const name = { tenant: headers.tenant, cluster: headers.pair?.cluster ?? '' };
     const { clusterId } = judged;
     const decision = this.keeper.judge(judged, record, headers.receivedAtMs);
-    const merge = decision.state?.replicas.inSlot(judged.replica) && this.#mergeOf(clusterId, name);
-    // The stored state has to include how far this record's replica has come.
-    if (merge !== undefined) this.merges.observe(merge, headers, transaction);
     if (decision.effect !== undefined) {
       this.keeper.apply({ clusterId, name, offset: record.offset, transaction }, decision);
     }
-    const position = this.merges.positionOf(record, transaction);
-    if (decision.verdict !== 'drop') return this.#mergeOf(clusterId, name).accept(entry, position);
+    const position = { transaction, offset: record.offset, nowMs: this.state.elections.nowMs };
+    if (decision.verdict !== 'drop') return this.#trackerOf(clusterId, name).accept(entry, position);
     const { reason } = decision;
     transaction.tally.dropped(tallyKeyOf(record, headers), reason, headers.samples);
     if (reason === 'too-many-clusters') transaction.afterCommit(() => this.#options.observer.refusedByLimit(name));
     if (reason === 'standby' && decision.state?.kind === 'elected')
       checkTargets(this.#options, entry, decision.state.replica);
-    if (merge === undefined) this.merges.list(clusterId, entry);
-    else merge.keep(entry);
+    // Replicas without a slot are not listed, because their number is unbounded.
+    if (decision.state?.replicas.inSlot(judged.replica)) this.#trackerOf(clusterId, name).drop(entry, position);
     return undefined;
   }
 
-  #mergeOf(clusterId: string, name: ClusterName): StreamMerge {
-    return this.merges.open(clusterId, () => clusterStream(name), this.state.elections.get(clusterId)?.replicas);
+  #trackerOf(clusterId: string, name: ClusterName): Tracker {
+    return this.trackers.open(clusterId, () => clusterStream(name), this.state.elections.get(clusterId)?.replicas);
   }
 }

@@ -1,16 +1,14 @@
 // The long reads of a takeover. They write nothing, so they can run while another instance holds the partition.
 import { lastRecordBefore, type LogRecord } from '@tandem/log';
 import { QUEUES_APART_MS } from '@tandem/prometheus/series';
-import type { TargetRuns } from '@tandem/remote-write';
 
 import type { StoredClusters } from '../clusters/stored-clusters.ts';
 import { type PartitionContext, sourceOf } from '../context.ts';
-import { offsetBefore, streamEntryOf } from '../merge/sent/read-again.ts';
-import { heldFromMs, newReachMs } from '../merge/situation.ts';
-import { BATCHES_MS, OVERTAKEN_MS } from '../merge/waits.ts';
-import { runsOf } from '../output/bodies.ts';
+import { entryOf, offsetBefore, streamIdOf } from '../input/read-again.ts';
+import { SkimmedSamples } from '../input/skimmed-samples.ts';
+import { recentFromMs } from '../merge/stream.ts';
+import { type DescribedRuns, runsOf } from '../output/bodies.ts';
 import { DedupedHistory, type Replay } from '../output/deduped-history.ts';
-import { SkimmedSamples } from '../output/skimmed-samples.ts';
 import { PartitionSettings } from '../settings/partition-settings.ts';
 import type { ClaimContext } from './claim-state.ts';
 
@@ -31,7 +29,8 @@ export async function readPast(context: PastContext, stored: StoredClusters): Pr
   const { reader, configured, position } = context;
   const settings = new PartitionSettings(stored.changes, { ...configured(), fromOffset: position });
   const last = await lastRecordBefore(reader, sourceOf(context), position);
-  const { inputMs, outputMs } = neededFrom(stored, settings.current.seamWindowMs, last?.timestampMs ?? Infinity);
+  const historyMs = historyMsOf(stored);
+  const inputMs = recentFromMs(historyMs, last?.timestampMs ?? Infinity);
   const skim = async (): Promise<SkimmedSamples> => {
     const from = last === undefined ? position : Math.min(position, Math.max(0, await offsetBefore(context, inputMs)));
     const skimmed = new SkimmedSamples(context, from, (record) => targetsOf(record, context, settings));
@@ -40,7 +39,7 @@ export async function readPast(context: PastContext, stored: StoredClusters): Pr
   };
   // The partition's clock is not known yet, so nothing counts as taken back.
   const history = new DedupedHistory(context, () => -Infinity);
-  const [skimmed, replay] = await Promise.all([skim(), history.replay(historyMsOf(stored), outputMs)]);
+  const [skimmed, replay] = await Promise.all([skim(), history.replay(historyMs, inputMs - QUEUES_APART_MS)]);
   return {
     skimmed,
     replay,
@@ -52,7 +51,7 @@ export async function readPast(context: PastContext, stored: StoredClusters): Pr
 }
 
 /** Returns the time from which the series index has to cover the output, Unix ms. */
-function historyMsOf({ clusters, shards }: StoredClusters): number {
+export function historyMsOf({ clusters, shards }: StoredClusters): number {
   const sending = [
     ...[...clusters.values()].filter(({ state }) => state.kind === 'elected'),
     ...shards.filter(({ state }) => state.kind === 'following'),
@@ -60,23 +59,9 @@ function historyMsOf({ clusters, shards }: StoredClusters): number {
   return sending.reduce((leastMs, { merge }) => Math.min(leastMs, merge.historyMs), Infinity);
 }
 
-/**
- * Returns the log times from which the input and the output are needed. A merge lists the recent records of its replicas,
- * and decodes those that may wait unless the output has them. Otherwise only requests that may be overtaken count.
- */
-function neededFrom(
-  { clusters, shards }: StoredClusters,
-  windowMs: number,
-  nowMs: number,
-): { readonly inputMs: number; readonly outputMs: number } {
-  const hasPair = [...clusters.values(), ...shards].some(({ merge }) => merge.replicas.present.length > 1);
-  if (!hasPair || windowMs === 0) return { inputMs: nowMs - OVERTAKEN_MS - QUEUES_APART_MS, outputMs: Infinity };
-  return { inputMs: newReachMs({ nowMs, windowMs }), outputMs: heldFromMs({ nowMs, windowMs }) - BATCHES_MS };
-}
-
-function targetsOf(record: LogRecord, context: PastContext, settings: PartitionSettings): TargetRuns | undefined {
-  const headers = streamEntryOf(record)?.headers;
-  if (headers === undefined) return undefined;
+function targetsOf(record: LogRecord, context: PastContext, settings: PartitionSettings): DescribedRuns | undefined {
+  const headers = entryOf(record)?.headers;
+  if (headers === undefined || streamIdOf(headers) === undefined) return undefined;
   const replicaLabel = headers.replicaLabel ?? settings.at(record.offset).replicaLabel;
   return runsOf({ headers, value: record.value, replicaLabel }, context.settings);
 }

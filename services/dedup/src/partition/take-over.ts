@@ -3,7 +3,7 @@ import { clusterKey, decodeSamplesHeaders } from '@tandem/records';
 import { readClusters } from '../clusters/stored-clusters.ts';
 import { skipUnreadable, sourceOf } from '../context.ts';
 import { streamState } from '../merge/stored-merge.ts';
-import { clusterStream, observeRecord, type StreamState } from '../merge/stream.ts';
+import { clusterStream, hearShard, type StreamState } from '../merge/stream.ts';
 import { DedupedHistory } from '../output/deduped-history.ts';
 import { EmittedSamples } from '../output/emitted-samples.ts';
 import { readOpenLedger } from '../output/ledger.ts';
@@ -12,7 +12,7 @@ import { shardIdOf } from '../spread/shard-followers.ts';
 import { shardStream } from '../spread/shard-records.ts';
 import { checkpointsOf, type ClaimContext, replayHeaders, restoreElections } from './claim-state.ts';
 import { PartitionProcessor } from './partition-processor.ts';
-import { type PartitionPast, readPast } from './read-past.ts';
+import { historyMsOf, type PartitionPast, readPast } from './read-past.ts';
 
 /**
  * Rebuilds a partition's state as of its committed position. Elections come from `clusters` and the later headers in
@@ -55,15 +55,13 @@ export async function takeOver(context: ClaimContext, warm?: PartitionPast): Pro
     if (!open.has(streamId)) return;
     if (shardId === undefined) elections.recall(judged);
     const stream = streams.get(streamId);
-    const isCounted = shardId !== undefined || stream?.replicas.inSlot(judged.replica) !== undefined;
-    if (stream !== undefined && isCounted) observeRecord(stream, headers, clockMs);
+    if (stream !== undefined) hearShard(stream, headers, clockMs);
   });
 
   const history = new DedupedHistory(context, () => elections.nowMs);
-  const sending = [...streams.values()].filter(({ elected }) => elected !== undefined);
-  const neededMs = sending.reduce((leastMs, { historyMs }) => Math.min(leastMs, historyMs), Infinity);
+  const neededMs = historyMsOf(stored);
   const replay = past.replay.serves(neededMs, elections.nowMs) ? past.replay : await history.replay(neededMs);
-  const replayed = replay.state();
+  const { passed, ...replayed } = replay.state();
   // A cluster whose last output is older than the replay window may be the one that is furthest behind.
   const sinceMs = elections.nowMs - settings.watermark.timeoutMs;
   for (const { tenant, cluster, state } of clusters.values()) {
@@ -78,10 +76,10 @@ export async function takeOver(context: ClaimContext, warm?: PartitionPast): Pro
   metrics.takeOver.observe(tookMs / 1000);
   const counts = { clusters: clusters.size, series: replayed.index.size, seconds: Math.round(tookMs) / 1000 };
   logger.info({ partition, position, warm: isWarm, ...counts }, 'partition taken over');
-  const state = { ...claimState, senders, skimmed, history, emitted: new EmittedSamples(history), ...replayed };
+  const state = { ...claimState, senders, history, emitted: new EmittedSamples(history), ...replayed };
   const partitions = await reader.partitions(context.topics.samples);
   const restored = { ledger, shards, streams: streams.values(), agents, partitions };
   const processor = new PartitionProcessor(context, state, restored);
-  await processor.order.restore(position);
+  await processor.recall(skimmed, passed);
   return processor;
 }

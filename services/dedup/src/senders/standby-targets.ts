@@ -1,6 +1,6 @@
 import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { clusterIdOf } from '@tandem/records';
-import { isUpKey, parseScrapes } from '@tandem/remote-write';
+import { isUpKey } from '@tandem/remote-write';
 
 import { runsOf } from '../output/bodies.ts';
 import type { OutputOptions } from '../output/deduped-output.ts';
@@ -20,9 +20,8 @@ export function checkTargets(
   const clusterId = clusterIdOf(tenant, pair.cluster);
   const { reachedMs = -Infinity, silentMs = 0 } = state.elections.get(clusterId)?.replicas.inSlot(elected) ?? {};
   const runs = runsOf({ headers, value: record.value, replicaLabel }, settings);
-  const scrapes = parseScrapes(headers.scrapes ?? '', runs, span.minTimestampMs);
   const upsThat = (haveEnded: boolean): number[] =>
-    runs.keys.filter((key, run) => isUpKey(key) && (scrapes?.[run]?.content === 'markers') === haveEnded);
+    runs.keys.filter((key, run) => isUpKey(key) && (runs.scrapes[run]?.content === 'markers') === haveEnded);
   const progress = { replica: elected, reachedMs, silentMs };
   watches.get(clusterId)?.sentByStandby(pair.replica, { ups: upsThat(false), ended: upsThat(true) }, progress);
 }

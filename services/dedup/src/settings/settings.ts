@@ -47,18 +47,7 @@ export function isWindowChosen({ seamWindowMs, isDefaultWindowChosen }: Decision
   return seamWindowMs !== DEFAULT_SEAM_WINDOW_MS || isDefaultWindowChosen === true;
 }
 
-/** What the merge may take (SPEC.md, "The budget"). */
-export interface MergeLimits {
-  /** A stream's share of memory: a fixed part, and one for each of its series. */
-  readonly streamBytes: number;
-  readonly seriesBytes: number;
-  /** The reserve of all streams of a thread. */
-  readonly sharedBytes: number;
-  /** The samples that a tick may emit even if none arrive. */
-  readonly tickSamples: number;
-}
-
-/** The settings that are local to an instance. They do not affect the output while the merge is within its limits. */
+/** The settings that are local to an instance. They do not affect the output. */
 export interface WorkSettings {
   /** Consumer group on `samples`. */
   readonly group: string;
@@ -81,7 +70,6 @@ export interface WorkSettings {
   readonly isEphemeral?: (cluster: string) => boolean;
   /** Says what the operator has declared a name to be. */
   readonly roleOf?: RoleOf;
-  readonly mergeLimits?: MergeLimits;
 }
 
 export interface DedupSettings extends DecisionSettings, WorkSettings {}

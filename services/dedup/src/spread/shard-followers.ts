@@ -1,9 +1,9 @@
 import type { LogRecord } from '@tandem/log';
 import { type SamplesHeaders, shardId } from '@tandem/records';
 
-import type { PartitionMerges } from '../merge/partition-merges.ts';
-import { type OffsetRange, readStream } from '../merge/sent/read-again.ts';
-import type { Stream } from '../merge/stream.ts';
+import { type OffsetRange, readStream } from '../input/read-again.ts';
+import { hearShard, type Stream } from '../merge/stream.ts';
+import type { Trackers } from '../merge/trackers.ts';
 import type { OutputOptions } from '../output/deduped-output.ts';
 import type { RecordFilter } from '../output/record-filter.ts';
 import { writeReject } from '../output/rejects.ts';
@@ -28,7 +28,7 @@ interface FollowedShard {
 }
 
 interface ShardFollowersOptions extends OutputOptions {
-  readonly merges: PartitionMerges;
+  readonly trackers: Trackers;
   readonly filter: RecordFilter;
   /** Commits the output so far without the current record, and returns the transaction that follows. */
   readonly commitEarly: () => Promise<Transaction>;
@@ -68,30 +68,28 @@ export class ShardFollowers {
 
   /** Processes a record of a shard. Returns a promise only if it has to read the log. */
   process(entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
-    const { merges, state } = this.#options;
+    const { trackers, state } = this.#options;
     const { record, headers } = entry;
     const { tenant, pair, shard = 0 } = headers;
     const { cluster = '', replica = '' } = pair ?? {};
     const followed = this.#open({ tenant, cluster, shard });
     const { stream, state: before, writtenAtMs } = followed;
-    const merge = merges.open(stream.id, () => stream);
-    merges.observe(merge, headers, transaction);
+    const tracker = trackers.open(stream.id, () => stream);
+    const { nowMs } = state.elections;
+    hearShard(tracker.state, headers, nowMs);
     const decision = decideShard(before, { kind: 'record', replica, offset: record.offset });
     followed.state = decision.state;
     this.#nowMs = record.timestampMs;
     // Records wait from here on, and the partition's next owner has to know this offset.
     if (decision.state !== before) state.watermark.expect(keyText(record.key));
     // A shard is stored every update timeout, which bounds how much a takeover has to replay.
-    const isDue = state.elections.nowMs - writtenAtMs >= state.activeSettings.current.elections.updateTimeoutMs;
+    const isDue = nowMs - writtenAtMs >= state.activeSettings.current.elections.updateTimeoutMs;
     if (decision.state !== before || isDue) this.store(stream.id, record.offset, transaction);
-    const position = merges.positionOf(record, transaction);
-    if (decision.verdict !== 'drop') return merge.accept(entry, position);
+    const position = { transaction, offset: record.offset, nowMs };
+    if (decision.verdict !== 'drop') return tracker.accept(entry, position);
     transaction.tally.dropped(tallyKeyOf(record, headers), decision.reason, headers.samples);
-    if (decision.reason === 'standby') merge.keep(entry);
-    else {
-      merges.list(stream.id, entry);
-      followed.waitingSinceMs ??= record.timestampMs;
-    }
+    tracker.drop(entry, position);
+    if (decision.reason !== 'standby') followed.waitingSinceMs ??= record.timestampMs;
     return undefined;
   }
 
@@ -102,7 +100,7 @@ export class ShardFollowers {
       writeReject(this.#options, record, first, 'bad-barrier', barrier);
       return;
     }
-    const { merges } = this.#options;
+    const { trackers } = this.#options;
     const followed = this.#open(barrier.name);
     const { stream } = followed;
     const decision = decideShard(followed.state, barrier.input);
@@ -114,20 +112,14 @@ export class ShardFollowers {
     }
     followed.state = decision.state;
     followed.waitingSinceMs = undefined;
-    const merge = merges.open(stream.id, () => stream);
-    const isSeam = merge.state.elected !== undefined;
-    if (decision.verdict === 'follow') {
-      merges.elect(merge, decision.state, { isSeam, hasBacklog: decision.fromOffset !== undefined });
-    } else {
-      // The elector may have found the cluster vacant just before its senders came back.
-      await merge.release(merges.positionOf(record, transaction));
-      merge.follow(undefined);
-    }
+    const tracker = trackers.open(stream.id, () => stream);
+    if (decision.verdict === 'follow') trackers.elect(tracker, decision.state, { transaction });
+    else tracker.follow(undefined);
     this.store(stream.id, record.offset, transaction);
   }
 
   /**
-   * Emits the elected replica's records that have waited for longer than the merge looks back. There may be hours of
+   * Emits the elected replica's records that have waited for its election. There may be hours of
    * them, so it commits on the way. After a crash the barrier is read again, and the filter drops the repeats.
    *
    * @returns the transaction that is filling by then
@@ -138,18 +130,12 @@ export class ShardFollowers {
     waited: OffsetRange,
     first: Transaction,
   ): Promise<Transaction> {
-    const { state, settings, filter, merges, commitEarly } = this.#options;
-    const { seamWindowMs } = state.activeSettings.current;
-    const { nowMs } = state.elections;
-    const isPlain = seamWindowMs === 0 || nowMs < (merges.get(stream.id)?.state.plainUntilMs ?? -Infinity);
-    const mergedFromMs = isPlain ? Infinity : nowMs - seamWindowMs;
+    const { settings, filter, commitEarly } = this.#options;
     let transaction = first;
-    for await (const entries of readStream(this.#options, stream, waited)) {
+    for await (const entries of readStream(this.#options, stream.id, waited)) {
       for (const { record, headers } of entries) {
-        if (record.timestampMs >= mergedFromMs) return transaction;
         if (headers.pair?.replica !== elected.replica) continue;
-        const seenMs = Math.min(headers.span?.maxTimestampMs ?? Infinity, record.timestampMs);
-        await filter.pass({ record, headers, transaction, epoch: elected.epoch, seenMs, readAgain: true });
+        await filter.pass({ record, headers, transaction, epoch: elected.epoch, readAgain: true });
       }
       if (transaction.outputBytes >= settings.commitBytes) transaction = await commitEarly();
     }
@@ -158,7 +144,7 @@ export class ShardFollowers {
 
   /** Stores a shard's state as of an offset, or deletes a forgotten one. It ignores the ids of other streams. */
   store(streamId: string, sourceOffset: number, transaction: Transaction): void {
-    const { topics, partition, merges } = this.#options;
+    const { topics, partition, trackers } = this.#options;
     const { elections, watermark } = this.#options.state;
     const followed = this.all.get(streamId);
     if (followed === undefined) return;
@@ -166,13 +152,13 @@ export class ShardFollowers {
     const { key } = followed.stream;
     if (state.kind === 'waiting' && state.epoch === NEW_SHARD.epoch && state.fromOffset === undefined) {
       this.all.delete(streamId);
-      merges.forget(streamId);
+      trackers.forget(streamId);
       transaction.writeCluster({ topic: topics.clusters, partition, key, value: null });
       return;
     }
     followed.writtenAtMs = elections.nowMs;
     const stored = { ...name, state, atMs: elections.nowMs, sourceOffset };
-    const record = encodeShard(stored, merges.get(streamId)?.state, watermark.behindMs(keyText(key)));
+    const record = encodeShard(stored, trackers.get(streamId)?.state, watermark.behindMs(keyText(key)));
     transaction.writeCluster({ topic: topics.clusters, partition, key, ...record });
   }
 

@@ -7,7 +7,6 @@ import { ClusterSlots } from '../../src/clusters/cluster-slots.ts';
 import { DedupObserver } from '../../src/clusters/observer.ts';
 import type { InstanceContext } from '../../src/context.ts';
 import type { DedupSettings } from '../../src/index.ts';
-import { MergeBudget } from '../../src/merge-budget.ts';
 import { DEDUP_METRICS } from '../../src/metrics.ts';
 import type { ClaimContext } from '../../src/partition/claim-state.ts';
 import { CommitLoop } from '../../src/partition/commit-loop.ts';
@@ -92,7 +91,6 @@ function instanceContext(log: SimulatedLog, settings: DedupSettings): InstanceCo
     appender: log,
     topics: TOPICS,
     settings,
-    budget: new MergeBudget(settings.mergeLimits),
     instance: 'd1',
     metrics: UNREAD_METRICS,
     logger: NO_LOGGER,

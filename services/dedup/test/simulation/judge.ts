@@ -151,7 +151,9 @@ function judgeOrder(truth: SeriesTruth, output: readonly Traced[]): Breach[] {
       const isBehind = (each: Delivery): boolean =>
         each.replica === sample.replica && each.timestampMs > timestampMs && each.arrivedMs <= (source?.arrivedMs ?? 0);
       const followsWrongClock = last?.sources.some(isFarAhead) === true;
-      if (!followsWrongClock && !deliveries.some(isBehind)) breach('order', `${text(sample)} was sent in order`);
+      // vmagent stamps a marker with the time of the scrape, which can be later than a series' own timestamps.
+      const followsMarker = last?.stale === true && last.timestampMs > timestampMs;
+      if (!followsWrongClock && !followsMarker && !deliveries.some(isBehind)) breach('order', `${text(sample)} was sent in order`);
       continue;
     }
     if (last !== undefined && timestampMs < last.timestampMs) breach('order', `${text(sample)} follows ${text(last)}`);

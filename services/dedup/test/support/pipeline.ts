@@ -248,7 +248,7 @@ export function isSettled(storage: SimulatedStorage, service: DedupService): boo
     storage.drained(TOPICS.samples) &&
     storage.drained(TOPICS.heartbeats) &&
     partitions.length === storage.partitions &&
-    partitions.every(({ phase, catchingUp }) => phase === 'running' && catchingUp === 0) &&
+    partitions.every(({ phase }) => phase === 'running') &&
     electors.every(({ phase }) => phase === 'running')
   );
 }

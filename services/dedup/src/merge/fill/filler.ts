@@ -1,0 +1,304 @@
+import { LONGEST_INTERVAL_MS, QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
+import { keysOfScrape, type TargetRuns } from '@tandem/remote-write';
+
+import { OVERTAKEN_MS } from '../../order/catch-up.ts';
+import type { OrderKeeper } from '../../order/order-keeper.ts';
+import { bodyOf, type OutputOptions, type Position } from '../../output/deduped-output.ts';
+import { keyText, type ReplicaRecord } from '../../replica-record.ts';
+import type { StreamState } from '../stream.ts';
+import { Arrivals } from './arrivals.ts';
+import { fillTargets, type OpenTarget } from './fill-targets.ts';
+import { endOrphans, type ForeignRow, foreignRows } from './orphans.ts';
+import { OutputView } from './output-view.ts';
+import { type ListedRecord, RecentRecords } from './recent-records.ts';
+import { ReturnGate } from './return-gate.ts';
+import { election, end, failure, isOpenInSilence, orphanFromMs, type Rule, SILENCE } from './rules.ts';
+
+/** A tick fills this many series more than the stream has sent samples since the last one, so that commits stay small. */
+const TICK_SERIES = 20_000;
+/** A tick looks at this many open targets at a time. */
+const TICK_TARGETS = 64;
+/** The listed records of a stream may take this much, and a little for each series. Older ones are then forgotten. */
+const LIST_BYTES = 4 * 1_048_576;
+const LIST_BYTES_OF_SERIES = 96;
+
+export interface FillerOptions extends OutputOptions {
+  readonly order: OrderKeeper;
+  /** Writes a stream's state to `clusters`. */
+  readonly store: (streamId: string, position: Position) => void;
+}
+
+/** The oldest timestamp that has yet to be looked at, by the key of the target. */
+type Pending = Map<number, number>;
+
+/**
+ * Adds to what the tracker passes on (SPEC.md, "Rules"). It lists the headers of all records, and reads a standby's
+ * bodies only for targets that a rule has opened. All that it keeps follows from those headers and from the output, so a
+ * new owner of the partition only has to look at every target once.
+ */
+export class Filler {
+  readonly recent = new RecentRecords();
+  /** The log time at which a target was last too large to be filled, Unix ms. */
+  oversizedAtMs = -Infinity;
+  readonly #options: FillerOptions;
+  readonly #state: StreamState;
+  readonly #tableKey: string;
+  #arrivals: Arrivals;
+  /** When each replica last sent a record that was no backlog. */
+  readonly #heardMs = new Map<string, number>();
+  /** Targets of which a standby has more, and those of which the elected replica has from its time as a standby. */
+  readonly #ofStandby: Pending = new Map();
+  readonly #ofElected: Pending = new Map();
+  /** Targets with series that another replica has supplied, and how far the elected one must scrape to orphan some. */
+  readonly #foreign = new Map<number, number>();
+  #arrivedSamples = 0;
+
+  constructor(options: FillerOptions, state: StreamState) {
+    this.#options = options;
+    this.#state = state;
+    this.#tableKey = keyText(state.stream.key);
+    this.#arrivals = new Arrivals(state.elected?.replica ?? '', []);
+  }
+
+  /** Whether some series came last from a replica that is not elected. */
+  get isFilling(): boolean {
+    const view = this.#foreign.size === 0 ? undefined : this.#view();
+    return view !== undefined && this.#foreign.keys().some((key) => this.#orphanFromMs(key, view) !== Infinity);
+  }
+
+  get #isSilent(): boolean {
+    return this.#state.silentAtMs > this.#state.returnedAtMs;
+  }
+
+  /** The log time from which a tick has work even if no record comes, or `Infinity`. */
+  get dueAtMs(): number {
+    if (this.#state.elected === undefined) return Infinity;
+    return this.#ofStandby.size + this.#ofElected.size > 0 ? -Infinity : this.#silentFromMs();
+  }
+
+  /** Looks at all targets anew, after an election or a takeover. */
+  reopen(): void {
+    const { elected } = this.#state;
+    if (elected === undefined) return;
+    this.#arrivals = new Arrivals(elected.replica, this.recent.all);
+    for (const key of this.#view().targets.all.keys()) {
+      this.#ofElected.set(key, -Infinity);
+      this.#ofStandby.set(key, -Infinity);
+      this.#foreign.set(key, -Infinity);
+    }
+  }
+
+  /** Lists a record of any replica. */
+  list(entry: ReplicaRecord, record: ListedRecord): void {
+    this.recent.add(record);
+    const isBacklog = entry.headers.resumed === true || this.#options.order.isCatchingUp(this.#tableKey, record.replica, record.arrivedMs);
+    if (!isBacklog) this.#heardMs.set(record.replica, record.arrivedMs);
+  }
+
+  /** Fills the targets of a record of the elected replica before that passes. Returns a promise only if some are open. */
+  beforeElected({ keys }: TargetRuns, position: Position): Promise<void> | undefined {
+    this.#noticeSilence(position);
+    if (this.#ofStandby.size + this.#ofElected.size === 0) return undefined;
+    const pending = keys.flatMap(keysOfScrape).filter((key) => this.#ofStandby.has(key) || this.#ofElected.has(key));
+    return pending.length === 0 ? undefined : this.#fill(pending, position).then(() => undefined);
+  }
+
+  gateFor(entry: ReplicaRecord, runs: TargetRuns): ReturnGate {
+    const body = bodyOf(this.#options, entry);
+    return new ReturnGate(() => this.#view(), this.#arrivals.elected, body, runs, this.#options.settings);
+  }
+
+  /** Lists a record once the tracker has passed or dropped it, and notes the open targets that it has news of. */
+  hear(entry: ReplicaRecord, record: ListedRecord, position: Position): void {
+    if (entry.headers.samples === 0) return;
+    this.list(entry, record);
+    if (this.#state.elected === undefined) return;
+    const isElected = record.replica === this.#arrivals.elected;
+    const view = this.#view();
+    if (isElected) this.#arrivals.note(record);
+    if (isElected && this.#isSilent && record.upMs !== -Infinity) this.#noticeReturn(position);
+    const mayBeOvertaken = isElected && this.#isNewlyElected(position.nowMs) && this.#isCatchingUp(position.nowMs);
+    this.#arrivedSamples += entry.headers.samples;
+    record.forEachTarget((key, sinceMs) => {
+      // A request that was overtaken lets those that came before it follow.
+      if (mayBeOvertaken) widen(this.#ofElected, key, sinceMs);
+      // An `up` of the elected replica may open the series of its target.
+      const opened = isElected ? scrapedKeyOf(key) : key;
+      if (this.#ruleOf(opened, view, position.nowMs) !== undefined) widen(this.#ofStandby, opened, sinceMs);
+    });
+  }
+
+  /** Does what has become due. It is called once in each second of log time. Returns a promise only if there is any. */
+  tick(position: Position): Promise<void> | undefined {
+    const series = TICK_SERIES + this.#arrivedSamples;
+    this.#arrivedSamples = 0;
+    if (this.#state.elected === undefined) return undefined;
+    this.#noticeSilence(position);
+    if (this.#ofStandby.size + this.#ofElected.size === 0) return this.#endOrphans(series, position);
+    return this.#fillPending(series, position).then(() => this.#endOrphans(series, position));
+  }
+
+  /** Forgets the records that arrived before a log time. */
+  sweep(fromMs: number, series: number): void {
+    this.recent.sweep(fromMs, LIST_BYTES + LIST_BYTES_OF_SERIES * series);
+    this.#arrivals.sweep(fromMs);
+    for (const [replica, heardMs] of this.#heardMs) if (heardMs < fromMs) this.#heardMs.delete(replica);
+  }
+
+  #isCatchingUp(nowMs: number): boolean {
+    return this.#options.order.isCatchingUp(this.#tableKey, this.#arrivals.elected, nowMs);
+  }
+
+  #view(): OutputView {
+    return new OutputView(this.#options.state.index, this.#tableKey);
+  }
+
+  /** Of several standbys, the first by name fills for as long as it sends. Otherwise they would take turns in a series. */
+  get #standby(): string | undefined {
+    const heard = [...this.#heardMs].filter(([replica]) => replica !== this.#arrivals.elected);
+    const sinceMs = Math.max(...heard.map(([, heardMs]) => heardMs)) - QUEUES_APART_MS;
+    return heard.flatMap(([replica, heardMs]) => (heardMs >= sinceMs ? replica : [])).sort()[0];
+  }
+
+  #silentFromMs(): number {
+    if (this.#isSilent) return Infinity;
+    let standbyMs = -Infinity;
+    for (const [replica, heardMs] of this.#heardMs) {
+      if (replica !== this.#arrivals.elected) standbyMs = Math.max(standbyMs, heardMs);
+    }
+    return this.#arrivals.silentFromMs(standbyMs, () => this.#view());
+  }
+
+  #noticeSilence(position: Position): void {
+    if (position.nowMs < this.#silentFromMs()) return;
+    const { stream, returnedAtMs } = this.#state;
+    this.#state.silentAtMs = position.nowMs;
+    this.#state.returnedAtMs = Math.min(returnedAtMs, position.nowMs - 1);
+    for (const key of this.#view().targets.all.keys()) this.#ofStandby.set(key, -Infinity);
+    this.#options.store(stream.id, position);
+    const fields = { ...stream.name, elected: this.#arrivals.elected, standby: this.#standby ?? '' };
+    position.transaction.afterCommit(() => this.#options.logger.info(fields, 'a standby fills in for a silent replica'));
+  }
+
+  #noticeReturn(position: Position): void {
+    this.#state.returnedAtMs = position.nowMs;
+    this.#options.store(this.#state.stream.id, position);
+  }
+
+  #isNewlyElected(nowMs: number): boolean {
+    return nowMs <= this.#state.electedAtMs + OVERTAKEN_MS;
+  }
+
+  /** Returns the rule by which a standby adds to a target, if that is open. */
+  #ruleOf(key: number, view: OutputView, nowMs: number): Rule | undefined {
+    const state = this.#state;
+    if (this.#isSilent || nowMs < state.returnedAtMs + LONGEST_INTERVAL_MS) {
+      const target = { arrivedMs: this.#arrivals.of(key), intervalMs: view.upIntervalMs(key) || SLOWEST_SCRAPE_MS };
+      if (isOpenInSilence(state, target, nowMs)) return SILENCE;
+    }
+    const health = view.healthOf(key, this.#arrivals.elected);
+    if (health.kind === 'failing' && key === scrapedKeyOf(key)) return failure(health.failedMs);
+    return this.#foreign.has(key) ? end(health.kind === 'removed') : undefined;
+  }
+
+  async #fillPending(maxSeries: number, position: Position): Promise<void> {
+    const keys = new Set([...this.#ofElected.keys(), ...this.#ofStandby.keys()]).values();
+    for (let series = 0; series < maxSeries; ) {
+      const some = Array.from({ length: TICK_TARGETS }, () => keys.next().value).filter((key) => key !== undefined);
+      if (some.length === 0) return;
+      series += await this.#fill(some, position);
+    }
+  }
+
+  /** Fills those of some targets that are pending. Returns the number of series that it had to read. */
+  async #fill(keys: readonly number[], position: Position): Promise<number> {
+    const { elected } = this.#arrivals;
+    const view = this.#view();
+    const afterElection = this.#isNewlyElected(position.nowMs) ? election(this.#isCatchingUp(position.nowMs)) : undefined;
+    const ofElected = take(this.#ofElected, keys, () => afterElection);
+    const series = await this.#fillFrom(elected, ofElected, position);
+    const ofStandby = take(this.#ofStandby, keys, (key) => this.#ruleOf(key, view, position.nowMs)).filter(
+      ({ key, rule }) => rule.reason !== 'end' || this.#orphanFromMs(key, view) !== Infinity,
+    );
+    return series + (await this.#fillFrom(this.#standby, ofStandby, position));
+  }
+
+  async #fillFrom(replica: string | undefined, open: readonly OpenTarget[], position: Position): Promise<number> {
+    const { stream, elected } = this.#state;
+    if (replica === undefined || elected === undefined || open.length === 0) return 0;
+    const options = this.#options;
+    const waiting = options.order.waitingOf(this.#tableKey);
+    const waitingMs = (high: number, low: number): number => {
+      const oldestMs = waiting?.find(high, low)?.oldestMs ?? Infinity;
+      // No gate stands between a fill and the samples that wait, so only their own replica may go before them.
+      return oldestMs === Infinity || replica === elected.replica ? oldestMs : -Infinity;
+    };
+    const context = { options, view: this.#view(), recent: this.recent, epoch: elected.epoch, position };
+    const untilMs = replica === elected.replica ? this.#state.electedAtMs : Infinity;
+    const { keys, oversized, series } = await fillTargets({ ...context, standby: { replica, untilMs, waitingMs } }, open);
+    if (replica !== elected.replica) for (const key of keys) this.#foreign.set(key, -Infinity);
+    if (oversized.length > 0) {
+      this.oversizedAtMs = position.nowMs;
+      const fields = { ...stream.name, targets: oversized.length };
+      position.transaction.afterCommit(() => options.logger.warn(fields, 'targets are too large to be filled'));
+    }
+    return series;
+  }
+
+  /** Returns how far the elected replica must have scraped for the first orphan of a target. */
+  #orphanFromMs(key: number, view: OutputView): number {
+    const rows = foreignRows(view, key, this.#arrivals.elected);
+    return rows.reduce((leastMs, row) => Math.min(leastMs, this.#orphanFromOf(row)), Infinity);
+  }
+
+  #orphanFromOf(series: ForeignRow): number {
+    const { electedAtMs, returnedAtMs } = this.#state;
+    // A replica that has the target needs an interval to continue it, unless an election has let it do that at once.
+    const hasTarget = this.#arrivals.of(series.key) > series.arrivedMs;
+    return orphanFromMs(series, Math.max(returnedAtMs, hasTarget ? electedAtMs : -Infinity));
+  }
+
+  #endOrphans(maxSeries: number, position: Position): Promise<void> | undefined {
+    const { elected } = this.#state;
+    const options = this.#options;
+    if (this.#foreign.size === 0 || elected === undefined || this.#isSilent) return undefined;
+    // The samples of a series that looks abandoned may be in a request that has been overtaken.
+    if (this.#isCatchingUp(position.nowMs) || options.order.waitingOf(this.#tableKey) !== undefined) return undefined;
+    const scrapedMs = this.recent.scrapedBy(elected.replica, position.nowMs - QUEUES_APART_MS);
+    const view = this.#view();
+    const orphans: ForeignRow[] = [];
+    for (const [key, fromMs] of this.#foreign) {
+      if (orphans.length >= maxSeries) break;
+      if (fromMs > scrapedMs || this.#ofElected.has(key) || this.#ofStandby.has(key)) continue;
+      let nextMs = Infinity;
+      for (const row of foreignRows(view, key, elected.replica)) {
+        const rowFromMs = this.#orphanFromOf(row);
+        if (rowFromMs <= scrapedMs) orphans.push(row);
+        else nextMs = Math.min(nextMs, rowFromMs);
+      }
+      if (nextMs === Infinity) this.#foreign.delete(key);
+      else this.#foreign.set(key, nextMs);
+    }
+    if (orphans.length === 0) return undefined;
+    return endOrphans({ options, view, recent: this.recent, elected, position }, orphans);
+  }
+}
+
+/** Returns the key of the scraped series that go with an `up` or with `scrape_*`. */
+function scrapedKeyOf(key: number): number {
+  return key - (key & 3);
+}
+
+function widen(pending: Pending, key: number, sinceMs: number): void {
+  pending.set(key, Math.min(sinceMs, pending.get(key) ?? Infinity));
+}
+
+/** Removes some targets from those that are pending, and returns the ones that a rule holds open. */
+function take(pending: Pending, keys: readonly number[], ruleOf: (key: number) => Rule | undefined): readonly OpenTarget[] {
+  return keys.flatMap((key) => {
+    const sinceMs = pending.get(key);
+    pending.delete(key);
+    const rule = sinceMs === undefined ? undefined : ruleOf(key);
+    return rule === undefined || sinceMs === undefined ? [] : { key, rule, sinceMs };
+  });
+}

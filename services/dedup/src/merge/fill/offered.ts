@@ -1,0 +1,34 @@
+import type { Place } from '../../output/turns.ts';
+import type { LastSample } from './rules.ts';
+
+/** A sample in a standby's record. Times are Unix ms. */
+export interface OfferedSample extends Place {
+  readonly timestampMs: number;
+  /** A float's value or a native histogram's count. */
+  readonly value: number;
+  readonly isStale: boolean;
+  readonly arrivedMs: number;
+}
+
+/** What the output and a standby have of one series. */
+export interface OfferedSeries {
+  /** Oldest first. */
+  readonly samples: readonly OfferedSample[];
+  readonly last: LastSample | undefined;
+  /** Its interval or that of its `up`, or `NaN`. */
+  readonly intervalMs: number;
+  /** The oldest of the elected replica's samples that wait for an overtaken request, or `Infinity`. */
+  readonly waitingMs: number;
+  /** It may take a further walk over a body, so it is asked only where the answer matters. */
+  isCounter(): boolean;
+}
+
+/** What the output and a standby have of one target. */
+export interface OfferedTarget {
+  readonly series: readonly OfferedSeries[];
+  readonly isUp: boolean;
+  /** The newest timestamp that the output has of it from other replicas. */
+  readonly othersMs: number;
+  /** Whether the output has running series that are not among `series`. */
+  readonly isIncomplete: boolean;
+}

@@ -1,0 +1,79 @@
+import { QUEUES_APART_MS, type SeriesTable } from '@tandem/prometheus/series';
+import { upKeyOf } from '@tandem/remote-write';
+
+import type { EmittedTargets } from '../../output/emitted-targets.ts';
+import type { SeriesIndex } from '../../output/series-index.ts';
+import type { Sources } from '../../output/sources.ts';
+import type { LastSample } from './rules.ts';
+
+/** The state of a target's `up`. Several scrapes can share a target, and each may have an `up` of its own. */
+export type Health =
+  | { readonly kind: 'other' | 'removed' }
+  | { readonly kind: 'failing'; readonly failedMs: number };
+
+const OTHER: Health = { kind: 'other' };
+
+/** Reads what has been emitted for a stream. It is valid until its table is rebuilt or pruned, at some later record. */
+export class OutputView {
+  readonly table: SeriesTable;
+  readonly targets: EmittedTargets;
+  readonly #sources: Sources;
+
+  constructor(index: SeriesIndex, tableKey: string) {
+    this.targets = index.targets(tableKey);
+    this.table = this.targets.table;
+    this.#sources = index.sources(tableKey);
+  }
+
+  /** Returns the replica that has sent the newest sample of a series. */
+  replicaOf(row: number): string | undefined {
+    return this.#sources.get(this.table.source(row))?.replica;
+  }
+
+  /** Returns the newest sample of a series, as a standby that would continue it sees it. */
+  lastOf(row: number, standby: string): LastSample | undefined {
+    const { table } = this;
+    const timestampMs = row < 0 ? -Infinity : table.lastMs(row);
+    if (timestampMs === -Infinity) return undefined;
+    const isOfStandby = this.replicaOf(row) === standby;
+    return { timestampMs, isStale: table.hasEnded(row), value: table.value(row), valueMs: this.valueMs(row), isOfStandby };
+  }
+
+  /** Returns the timestamp of the newest value of a series. */
+  valueMs(row: number): number {
+    const { table } = this;
+    return table.hasEnded(row) ? (table.timestampsOf(row)[1] ?? -Infinity) : table.lastMs(row);
+  }
+
+  /** Returns the interval of a target's `up`, or `NaN`. */
+  upIntervalMs(key: number): number {
+    const row = this.targets.ups.get(upKeyOf(key))?.firstRow ?? -1;
+    return row < 0 ? NaN : this.table.intervalMs(row);
+  }
+
+  /** Returns the interval of a series, or else that of its target's `up`. Fills and markers hide the former for a while. */
+  intervalMs(row: number, key: number): number {
+    return (row < 0 ? NaN : this.table.intervalMs(row)) || this.upIntervalMs(key);
+  }
+
+  healthOf(key: number, elected: string): Health {
+    const { table, targets } = this;
+    const first = targets.ups.get(upKeyOf(key))?.firstRow ?? -1;
+    let failedMs = Infinity;
+    for (let row = first; row >= 0; row = targets.rowAfter(row)) {
+      if (table.hasEnded(row)) continue;
+      if (table.value(row) !== 0 || this.replicaOf(row) !== elected) return OTHER;
+      failedMs = Math.min(failedMs, table.lastMs(row));
+    }
+    if (first < 0) return OTHER;
+    return failedMs === Infinity ? { kind: 'removed' } : { kind: 'failing', failedMs };
+  }
+
+  /** Returns the series of a target's last scrapes. The others have vanished, with or without a stale marker. */
+  currentRows(key: number): readonly number[] {
+    const { table } = this;
+    const rows = this.targets.rowsOf(key).filter((row) => table.lastMs(row) !== -Infinity);
+    const sinceMs = rows.reduce((newestMs, row) => Math.max(newestMs, table.seenMs(row)), -Infinity) - QUEUES_APART_MS;
+    return rows.filter((row) => table.seenMs(row) >= sinceMs || table.seenMs(row) + table.intervalMs(row) >= sinceMs);
+  }
+}

@@ -1,0 +1,118 @@
+// Reads from the log what a standby has of some targets.
+import { isUpKey } from '@tandem/remote-write';
+import { entryOf } from '@tandem/runtime/maps';
+import { inTurn } from '@tandem/runtime/time';
+
+import { fetchEntries } from '../../input/fetch-records.ts';
+import { counterFlags, walkBody } from '../../output/bodies.ts';
+import { BodySamples } from '../../output/body-samples.ts';
+import { bodyOf, type OutputOptions } from '../../output/deduped-output.ts';
+import type { ReplicaRecord } from '../../replica-record.ts';
+import type { OfferedSample, OfferedSeries, OfferedTarget } from './offered.ts';
+import type { OutputView } from './output-view.ts';
+import type { ListedRecord, Run } from './recent-records.ts';
+
+/** The runs of a target that are to be read, and its series in the output. */
+export interface WantedTarget {
+  readonly key: number;
+  readonly rows: readonly number[];
+  readonly runs: readonly Run[];
+}
+
+export interface Standby {
+  readonly replica: string;
+  /** The log time until which it has been a standby, Unix ms. */
+  readonly untilMs: number;
+  /** Returns the timestamp from which a series has to leave room for samples that wait. */
+  waitingMs(high: number, low: number): number;
+}
+
+export interface Offers {
+  /** In the order in which they were wanted. */
+  readonly targets: readonly OfferedTarget[];
+  /** The records that could be read, by ascending offset. */
+  readonly entries: ReadonlyMap<number, ReplicaRecord>;
+}
+
+interface OpenSeries extends OfferedSeries {
+  readonly samples: OfferedSample[];
+  intervalMs: number;
+}
+
+/** The series of a target by their rows, or by their fingerprints if the output lacks them. */
+type SeriesById = Map<number | string, OpenSeries>;
+
+export async function readOffers(
+  options: OutputOptions,
+  view: OutputView,
+  standby: Standby,
+  wanted: readonly WantedTarget[],
+): Promise<Offers> {
+  const { table } = view;
+  const byOffset = Map.groupBy(
+    wanted.flatMap(({ runs }) => runs),
+    ({ record }) => record.offset,
+  );
+  const listed = new Set<ListedRecord>(wanted.flatMap(({ runs }) => runs.map(({ record }) => record)));
+  const byKey = new Map<number, SeriesById>();
+  const entries = new Map<number, ReplicaRecord>();
+  const samples = new BodySamples();
+
+  const decode = (entry: ReplicaRecord): void => {
+    const body = bodyOf(options, entry);
+    if (!walkBody(body, options.settings, samples.clear()).ok || samples.length < entry.headers.samples) return;
+    const { offset } = entry.record;
+    const isCounterAt = counterFlags(body, options.settings);
+    entries.set(offset, entry);
+    for (const { key, from, count, record } of byOffset.get(offset) ?? []) {
+      const byId = entryOf(byKey, key, (): SeriesById => new Map());
+      for (let position = from; position < from + count; position++) {
+        const high = samples.high(position);
+        const low = samples.low(position);
+        const row = table.find(high, low);
+        const series = entryOf(byId, row < 0 ? `${high} ${low}` : row, () => ({
+          samples: [],
+          last: view.lastOf(row, standby.replica),
+          intervalMs: view.intervalMs(row, key),
+          waitingMs: standby.waitingMs(high, low),
+          isCounter: () => isCounterAt(position),
+        }));
+        series.samples.push({
+          offset,
+          position,
+          timestampMs: samples.timestampMs(position),
+          value: samples.value(position),
+          isStale: samples.isStale(position),
+          arrivedMs: record.arrivedMs,
+        });
+      }
+    }
+  };
+
+  for await (const entry of fetchEntries(options, [...listed])) await inTurn(() => decode(entry), options.clock);
+  const targets = wanted.map((target) => describe(view, standby, target, byKey.get(target.key) ?? new Map()));
+  return { targets, entries };
+}
+
+function describe(view: OutputView, standby: Standby, { key, rows }: WantedTarget, byId: SeriesById): OfferedTarget {
+  const { table } = view;
+  const series = [...byId.values()];
+  for (const one of series) {
+    one.samples.sort((a, b) => a.timestampMs - b.timestampMs);
+    one.intervalMs ||= shortestDistanceMs(one.samples);
+  }
+  const ofOthers = rows.filter((row) => view.replicaOf(row) !== standby.replica);
+  return {
+    series,
+    isUp: isUpKey(key),
+    othersMs: ofOthers.reduce((newestMs, row) => Math.max(newestMs, table.lastMs(row)), -Infinity),
+    isIncomplete: ofOthers.some((row) => !table.hasEnded(row) && !byId.has(row)),
+  };
+}
+
+/** In a cluster's first minutes, only the standby's own samples may show an interval. Returns `NaN` if they do not. */
+function shortestDistanceMs(samples: readonly OfferedSample[]): number {
+  const timesMs = samples.filter(({ isStale }) => !isStale).map(({ timestampMs }) => timestampMs);
+  const distancesMs = timesMs.map((timeMs, at) => timeMs - (timesMs[at - 1] ?? timeMs)).filter((ms) => ms > 0);
+  return distancesMs.length === 0 ? NaN : distancesMs.reduce((leastMs, ms) => Math.min(leastMs, ms));
+}

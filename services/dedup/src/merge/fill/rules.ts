@@ -1,0 +1,175 @@
+// The five rules by which the filler adds to what the tracker passes on (SPEC.md, "Rules"). They are pure.
+import { QUEUE_RETRY_MS, QUEUES_APART_MS } from '@tandem/prometheus/series';
+
+/** A standby's sample that is newer than its series, with all that a rule may ask about it. Times are Unix ms. */
+export interface Offer {
+  readonly timestampMs: number;
+  readonly value: number;
+  readonly isStale: boolean;
+  readonly isUp: boolean;
+  /** The interval of its series, or `NaN`. */
+  readonly intervalMs: number;
+  /** The newest sample of its series in the output. A new series has none. */
+  readonly last: LastSample | undefined;
+  /** Whether other series of its target come from the standby at that time, so that a series may begin beside them. */
+  readonly hasCompany: boolean;
+  /** Whether its scrape has any value. That of a failed scrape and of a removed target has only stale markers. */
+  readonly hasSucceeded: boolean;
+  /** Whether the standby has a later value of its series. */
+  readonly isOutlived: boolean;
+}
+
+export interface LastSample {
+  readonly timestampMs: number;
+  readonly isStale: boolean;
+  /** The newest value, which is older than `timestampMs` if the series has ended. */
+  readonly value: number;
+  readonly valueMs: number;
+  /** Whether it came from the replica whose samples are offered. */
+  readonly isOfStandby: boolean;
+}
+
+/** Says which offers come out while a target is open. */
+export interface Rule {
+  readonly reason: 'silence' | 'failure' | 'election' | 'end';
+  takes(offer: Offer): boolean;
+}
+
+/** Two samples that are this many intervals apart follow each other, whatever their jitter. */
+export const NEXT_INTERVALS = 1.55;
+/** A sender that is not held up sends all that it has scraped within two batch deadlines. */
+const SILENCE_MS = 10_000;
+
+/** A fill that crossed a hole would keep the elected replica's samples of that time from the store. */
+function follows({ timestampMs, last, intervalMs }: Offer): boolean {
+  return last !== undefined && timestampMs - last.timestampMs <= NEXT_INTERVALS * intervalMs;
+}
+
+function begins({ last }: Offer): boolean {
+  return last === undefined || last.isStale;
+}
+
+function mayBegin({ last, hasCompany }: Offer): boolean {
+  return hasCompany || last?.isOfStandby === true;
+}
+
+/** When an `up` of the elected replica last arrived, and its interval. */
+export interface AwaitedUp {
+  readonly arrivedMs: number;
+  readonly intervalMs: number;
+}
+
+/**
+ * Returns the log time from which the elected replica is silent, or `Infinity`. A single overdue `up` is not enough,
+ * because a removed target looks the same. Nor is a pause of all replicas, which may be an outage of Tandem.
+ *
+ * @param lastUpMs the arrival of its newest `up`
+ * @param standbyMs the arrival of the standby's newest record
+ */
+export function silentFromMs(lastUpMs: number, standbyMs: number, ups: Iterable<AwaitedUp>): number {
+  if (standbyMs - lastUpMs < QUEUE_RETRY_MS) return Infinity;
+  let firstMs = Infinity;
+  for (const { arrivedMs, intervalMs } of ups) {
+    const overdueMs = arrivedMs + intervalMs + QUEUE_RETRY_MS;
+    if (overdueMs > lastUpMs) firstMs = Math.min(firstMs, overdueMs);
+  }
+  return Math.max(firstMs, lastUpMs + SILENCE_MS);
+}
+
+/** The log times at which the elected replica last fell silent, and at which it last came back. */
+export interface Silence {
+  readonly silentAtMs: number;
+  readonly returnedAtMs: number;
+}
+
+/** @param target when the elected replica last sent the target or its `up`, and the interval of that */
+export function isOpenInSilence({ silentAtMs, returnedAtMs }: Silence, target: AwaitedUp, nowMs: number): boolean {
+  if (target.arrivedMs >= silentAtMs) return false;
+  return returnedAtMs < silentAtMs || nowMs <= returnedAtMs + target.intervalMs + QUEUE_RETRY_MS;
+}
+
+/** The standby's successful scrapes continue the targets of a silent replica, which may yet send its own. */
+export const SILENCE: Rule = {
+  reason: 'silence',
+  takes(offer) {
+    const { isStale, hasSucceeded, isUp, value, last } = offer;
+    if (isStale) return hasSucceeded && follows(offer);
+    if (isUp && value === 0 && last?.value !== 0) return false;
+    return begins(offer) ? mayBegin(offer) : follows(offer);
+  },
+};
+
+/**
+ * The standby supplies a target whose `up` is 0 on the elected replica, until just after that one's next scrape is due.
+ *
+ * @param failedMs the timestamp of the newest `up` of 0
+ */
+export function failure(failedMs: number): Rule {
+  return {
+    reason: 'failure',
+    takes(offer) {
+      const { timestampMs, isStale, hasSucceeded, intervalMs, last, hasCompany } = offer;
+      const reachMs = isStale && !hasSucceeded ? intervalMs : NEXT_INTERVALS * intervalMs;
+      if (!(timestampMs <= failedMs + reachMs)) return false;
+      return last === undefined ? hasCompany : last.isStale || follows(offer);
+    },
+  };
+}
+
+/**
+ * A newly elected replica continues the series with what it has sent as a standby. No other replica's samples can follow,
+ * so it crosses holes.
+ *
+ * @param isCatchingUp whether its requests may overtake each other, so that a hole may yet be closed
+ */
+export function election(isCatchingUp: boolean): Rule {
+  return {
+    reason: 'election',
+    takes(offer) {
+      if (begins(offer)) return mayBegin(offer);
+      if (offer.isStale && !offer.hasSucceeded && offer.isOutlived) return false;
+      return !isCatchingUp || follows(offer);
+    },
+  };
+}
+
+/**
+ * A standby ends a series that it has supplied. A replica that has restarted does not know that series.
+ *
+ * @param isRemoved whether the elected replica has ended the target's `up`
+ */
+export function end(isRemoved: boolean): Rule {
+  return {
+    reason: 'end',
+    takes: ({ isStale, hasSucceeded, last }) => isStale && last?.isOfStandby === true && (hasSucceeded || isRemoved),
+  };
+}
+
+/** A running series whose newest sample is not the elected replica's. Times are Unix ms. */
+export interface ForeignSeries {
+  readonly lastMs: number;
+  readonly arrivedMs: number;
+  readonly intervalMs: number;
+}
+
+/**
+ * Returns how far the elected replica must have scraped before a series counts as an orphan, or `Infinity`. As in
+ * Prometheus, a series with old timestamps of its own gets no marker.
+ *
+ * @param resumedMs the log time from which the elected replica has had the chance to continue the series
+ */
+export function orphanFromMs({ lastMs, arrivedMs, intervalMs }: ForeignSeries, resumedMs: number): number {
+  if (Number.isNaN(intervalMs) || arrivedMs - lastMs >= QUEUES_APART_MS) return Infinity;
+  return Math.max(lastMs + 2 * intervalMs, resumedMs + intervalMs);
+}
+
+/**
+ * Returns the timestamp of an orphan's marker. That is the scrape with which the elected replica continues the rest of
+ * its target, so that no query sees a part of both.
+ *
+ * @param scrapesMs the timestamps of the elected replica's scrapes of that target, ascending
+ */
+export function orphanMarkerMs({ lastMs, intervalMs }: ForeignSeries, scrapesMs: readonly number[]): number {
+  const nextMs = scrapesMs.find((timestampMs) => timestampMs >= lastMs + intervalMs / 2) ?? Infinity;
+  return nextMs <= lastMs + NEXT_INTERVALS * intervalMs ? nextMs : Math.round(lastMs + intervalMs);
+}
