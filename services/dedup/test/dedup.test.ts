@@ -72,7 +72,6 @@ describe('output', () => {
         epoch: 1,
         sourcePartition: 0,
         sourceOffset: 0,
-        seenTimestampMs: T0,
       },
     });
     expect(second?.headers).toMatchObject({ 'source-offset': '2', 'high-ts': String(T0) });

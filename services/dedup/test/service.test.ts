@@ -50,7 +50,7 @@ describe('the service', () => {
       degraded: [],
       senders: [],
       shards: [],
-      partitions: [{ partition: 0, phase: 'running', position: 3, end: 3, catchingUp: 0 }],
+      partitions: [{ partition: 0, phase: 'running', position: 3, end: 3 }],
       electors: [],
       clusters: [
         {

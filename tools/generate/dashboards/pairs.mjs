@@ -118,7 +118,6 @@ export const pairs = dashboard({
       graph({
         title: 'In progress',
         queries: {
-          'failovers catching up': `sum(${select('tandem_dedup_seams_catching_up')})`,
           'open fills': `sum(${select('tandem_dedup_fills_open')})`,
           'shards awaiting an election': `sum(${select('tandem_dedup_waiting_shards')})`,
         },

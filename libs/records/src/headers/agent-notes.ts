@@ -12,7 +12,6 @@ const CLOCK_KEYS = [
   'highTimestampMs',
   'ownWatermarkMs',
   'heldFromMs',
-  'heldMarkerMs',
   'behindMs',
   'backlogEnds',
 ] as const;

@@ -6,14 +6,6 @@ export const MERGE_REASONS = {
   end: 'a standby saw the series end while its target was being filled',
   orphan: 'its source is no longer elected, and the elected replica does not continue the series',
   order: 'it waited for older samples while its sender was catching up',
-  elected: 'the elected replica has the next scrape of its target',
-  stays: 'its target stays with the replica that had the last scrape',
-  missed: 'the source of its target missed a scrape that this replica has',
-  ended: 'no replica continues its target',
-  hole: 'no replica has the scrapes of its target before it',
-  earlier: 'this replica had its target before the elected one',
-  'standby-only': 'only a standby has its target',
-  lacking: 'the replica that supplies its target lacks the series',
 } as const;
 
 export type MergeReason = keyof typeof MERGE_REASONS;

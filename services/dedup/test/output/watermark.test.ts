@@ -183,6 +183,6 @@ test('the markers of a target that has ended put no cluster behind again after i
   for (let now = 0; now <= 100; now += 5) pass(now, now);
   pass(105, 400);
   for (let now = 400; now <= 420; now += 5) pass(now, now);
-  pass(402, 422, { reason: 'ended' });
+  pass(402, 422, { reason: 'end' });
   expect(watermark.behindMs('a')).toBeUndefined();
 });

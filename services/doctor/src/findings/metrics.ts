@@ -62,15 +62,6 @@ const ROWS: readonly Row[] = [
       'Send them to /api/v1/write, or OTLP to /v1/metrics, on the port of "tandem up" or "tandem ingest". Tandem’s log has the sender’s address and the path.',
   },
   {
-    metrics: ['tandem_dedup_unmerged_samples_total'],
-    when: grew,
-    health: 'warning',
-    isLimited: true,
-    problem: () => 'Dedup has left gaps, because filling them would have taken more memory than its budget.',
-    remedy:
-      'Its log names the cluster. This can follow a long backlog, or a failover of very large targets that are scraped every few seconds. Scrape those less often, or split them.',
-  },
-  {
     metrics: ['tandem_http_client_errors_total'],
     when: (series) => grew(series) && series.labels['reason']?.endsWith('-port') === true,
     health: 'warning',
@@ -173,16 +164,6 @@ const ROWS: readonly Row[] = [
     problem: () => 'Dedup drops samples that are older than the newest of their series.',
     remedy: 'Look for a sender whose clock went back. If senders do this on purpose and the store accepts it, set:',
     paste: 'dedup:\n  out_of_order: pass',
-    link: '#/pairs',
-  },
-  {
-    metrics: ['tandem_dedup_taken_back_samples_total'],
-    when: grew,
-    health: 'warning',
-    isLimited: true,
-    problem: () => 'Dedup has left out samples that were stamped for the future, while a clock was ahead.',
-    remedy:
-      'tandem_dedup_taken_back_samples_total has their number. They waited at a hole when the clock was set back.',
     link: '#/pairs',
   },
   {

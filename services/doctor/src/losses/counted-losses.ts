@@ -93,19 +93,6 @@ const COUNTERS: readonly Counter[] = [
     remedy: '"tandem ha ledger CLUSTER" has a cluster’s counts.',
   },
   {
-    metric: 'tandem_dedup_unmerged_samples_total',
-    unit: ['sample'],
-    what: (count) => `Dedup was over its memory budget, and filled no gaps before ${count}`,
-    remedy: 'Its log names the cluster.',
-    isUnsure: true,
-  },
-  {
-    metric: 'tandem_dedup_taken_back_samples_total',
-    unit: ['sample'],
-    what: (count) => `Dedup left out ${count} from a clock that was ahead`,
-    remedy: 'Keep the clocks of the senders and of Tandem in step.',
-  },
-  {
     metric: 'tandem_dedup_lost_to_retention_records_total',
     unit: ['record'],
     what: (count) => `Retention or damage removed up to ${count} that dedup had not read`,

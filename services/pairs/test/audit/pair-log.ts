@@ -168,8 +168,7 @@ export class PairLog extends SamplesLog {
     const { end } = await this.log.bounds(TOPICS.samples, 0);
     await service.start(new AbortController().signal);
     const isDone = async (): Promise<boolean> =>
-      ((await this.log.committed(SETTINGS.group, TOPICS.samples, 0)) ?? 0) >= end &&
-      service.status().partitions.every(({ catchingUp }) => catchingUp === 0);
+      ((await this.log.committed(SETTINGS.group, TOPICS.samples, 0)) ?? 0) >= end;
     await until(isDone, { what: 'dedup to process the log' });
     await service.stop();
     return this;

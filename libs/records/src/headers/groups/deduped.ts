@@ -21,10 +21,9 @@ export const DEDUPED_GROUPS = {
     fill: header(
       'fill',
       NUMBER,
-      'The offset in `samples` at which it was emitted, if it closes a hole or has waited for that.',
+      'The offset in `samples` at which it was emitted, unless it passed on arrival.',
     ),
     reason: header('reason', keyIn(MERGE_REASONS), 'Why its samples were emitted, if they did not pass on arrival.'),
-    seenTimestampMs: header('seen-ts', TIME, 'The newest timestamp that the replica had sent by then.'),
     watermarkMs: header(
       'watermark',
       TIME,
@@ -51,11 +50,6 @@ export const DEDUPED_GROUPS = {
       'The watermark of its key alone, while other keys hold that of the partition back.',
     ),
     heldFromMs: header('held-ts', TIME, 'The oldest sample of a new or returning series of its key that still waits.'),
-    heldMarkerMs: header(
-      'held-marker-ts',
-      TIME,
-      'The oldest stale marker that waits and lies close to its series’ last sample.',
-    ),
     behindMs: header('behind-ts', TIME, 'How far the in-order samples of a key with a backlog are complete.'),
     backlogEnds: header(
       'backlog-ends',
