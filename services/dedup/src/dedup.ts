@@ -328,7 +328,9 @@ export class DedupService implements Component {
 
   /** The memory of the tables of series, and of the fillers' lists of records. */
   get #seriesBytes(): number {
-    const lists = this.#processors.flatMap(({ trackers }) => trackers.all.flatMap(({ filler }) => filler?.recent ?? []));
+    const lists = this.#processors.flatMap(({ trackers }) =>
+      trackers.all.flatMap(({ filler }) => filler?.recent ?? []),
+    );
     return sum([...this.#processors.map(({ state }) => state.index), ...lists].map(({ memoryBytes }) => memoryBytes));
   }
 

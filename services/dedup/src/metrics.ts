@@ -106,7 +106,7 @@ export const DEDUP_METRICS = {
   }),
   orphans: counter({
     name: 'tandem_dedup_orphan_stale_markers_total',
-    help: "Stale markers written for series that the elected replica does not continue after another replica.",
+    help: 'Stale markers written for series that the elected replica does not continue after another replica.',
   }),
   seams: counter({ name: 'tandem_dedup_seams_total', help: 'Failovers after which the series were continued.' }),
   waitingShards: gauge({
@@ -129,7 +129,7 @@ export const DEDUP_METRICS = {
   waiting: gauge({
     name: 'tandem_dedup_waiting_samples',
     overThreads: 'sum',
-    help: "Samples that wait for an overtaken request while their sender catches up. A restart resumes them.",
+    help: 'Samples that wait for an overtaken request while their sender catches up. A restart resumes them.',
   }),
   waitingByCluster: gauge({
     name: 'tandem_dedup_cluster_waiting_samples',
@@ -143,11 +143,11 @@ export const DEDUP_METRICS = {
   }),
   filledSamples: counter({
     name: 'tandem_dedup_filled_samples_total',
-    help: "Samples that were emitted after their arrival: those of a standby that fill a hole, and those that waited for an overtaken request.",
+    help: 'Samples that were emitted after their arrival: those of a standby that fill a hole, and those that waited for an overtaken request.',
   }),
   fillsOpen: gauge({
     name: 'tandem_dedup_fills_open',
-    help: "Clusters and shards with series whose newest sample is not from the elected replica.",
+    help: 'Clusters and shards with series whose newest sample is not from the elected replica.',
   }),
   fillForgotten: counter({
     name: 'tandem_dedup_fill_bodies_forgotten_total',
@@ -235,7 +235,7 @@ export const DEDUP_METRICS = {
   }),
   seriesBytes: gauge({
     name: 'tandem_dedup_series_bytes',
-    help: "Memory used by the series index and by the lists of recent records.",
+    help: 'Memory used by the series index and by the lists of recent records.',
   }),
   leaseOperations: counter({
     name: 'tandem_dedup_lease_operations_total',

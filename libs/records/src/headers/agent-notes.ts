@@ -8,13 +8,7 @@ import { encodeWatermark, isWatermark } from './watermark.ts';
 
 export type AgentHeaders = HeaderValues<KeyIn<'agent'>>;
 
-const CLOCK_KEYS = [
-  'highTimestampMs',
-  'ownWatermarkMs',
-  'heldFromMs',
-  'behindMs',
-  'backlogEnds',
-] as const;
+const CLOCK_KEYS = ['highTimestampMs', 'ownWatermarkMs', 'heldFromMs', 'behindMs', 'backlogEnds'] as const;
 const OPTIONAL_KEYS = [...keysIn('agent'), ...CLOCK_KEYS];
 
 export interface AgentNote extends AgentHeaders, HeaderValues<(typeof CLOCK_KEYS)[number]> {

@@ -61,7 +61,10 @@ export async function* fetchEntries(
   }
   if (offsets.size === 0) return;
   context.metrics.fillForgotten.inc(offsets.size);
-  context.logger.warn({ partition: context.partition, records: offsets.size }, 'cannot read earlier records again: they are gone');
+  context.logger.warn(
+    { partition: context.partition, records: offsets.size },
+    'cannot read earlier records again: they are gone',
+  );
 }
 
 function begin(context: PartitionContext, span: Span): Reading {

@@ -30,10 +30,7 @@ export async function* readStream(
 }
 
 /** Reads the records of all streams again. */
-async function* readSlices(
-  options: PartitionContext,
-  range: OffsetRange,
-): AsyncGenerator<readonly LogRecord[]> {
+async function* readSlices(options: PartitionContext, range: OffsetRange): AsyncGenerator<readonly LogRecord[]> {
   const { from, until } = range;
   const { reader, signal } = options;
   if (from >= until) return;

@@ -37,7 +37,10 @@ export interface StreamState {
 export function hearShard({ stream, replicas, elected }: StreamState, headers: SamplesHeaders, nowMs: number): void {
   const { pair, span } = headers;
   if (stream.shard === undefined || pair === undefined || span === undefined) return;
-  replicas.hear({ replica: pair.replica, timestampMs: nowMs, isGuest: pair.isGuest === true, ...span }, elected?.replica);
+  replicas.hear(
+    { replica: pair.replica, timestampMs: nowMs, isGuest: pair.isGuest === true, ...span },
+    elected?.replica,
+  );
 }
 
 /** This much shows whether a sender is catching up, and has all samples that wait for that. */

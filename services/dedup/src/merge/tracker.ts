@@ -77,7 +77,11 @@ export class Tracker {
     const { state, order, settings } = this.#options;
     state.index.touch(this.#tableKey, entry.record.timestampMs);
     order.hear(entry);
-    this.filler?.hear(entry, new ListedRecord(entry, runsOf(bodyOf(this.#options, entry), settings), position.nowMs), position);
+    this.filler?.hear(
+      entry,
+      new ListedRecord(entry, runsOf(bodyOf(this.#options, entry), settings), position.nowMs),
+      position,
+    );
   }
 
   /** Does what is due in a new second of log time. Returns a promise only if it has to read the log. */

@@ -144,7 +144,8 @@ export class OrderKeeper {
   ): Result {
     const { record, headers } = passage;
     const key = tableKeyOf(record.key);
-    const waiting = this.#byKey.get(key) ?? new WaitingSamples(headers.tenant, headers.pair?.cluster ?? headers.agent ?? '');
+    const waiting =
+      this.#byKey.get(key) ?? new WaitingSamples(headers.tenant, headers.pair?.cluster ?? headers.agent ?? '');
     const isFirst = waiting.samples === 0;
     const result = use(new OrderGate(this.#options.state.index.table(key), waiting, passage, mayOvertake));
     if (isFirst && waiting.samples > 0) {

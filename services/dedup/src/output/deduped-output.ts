@@ -234,7 +234,8 @@ export function writeEarlier(
   for (const part of body.parts) writeAdded(options, transaction, record, { headers, part, ...cause });
   const emitted = body.keptSamples;
   const { tally } = transaction;
-  if (cause.reason === 'election') tally.count(tallyKeyOf(record, headers, cause.epoch), { emitted, caughtUp: emitted });
+  if (cause.reason === 'election')
+    tally.count(tallyKeyOf(record, headers, cause.epoch), { emitted, caughtUp: emitted });
   else tally.count(tallyKeyOf(record, headers), { emitted, filled: emitted });
 }
 
@@ -262,12 +263,21 @@ export function writeMarkers(
   const value = compressAs(encodingOf(record.value), result.body);
   const part = { value, samples: markers, minTimestampMs, maxTimestampMs };
   const headers = { ...entry.headers, pair: { ...entry.headers.pair, replica }, receivedAtMs: nowMs };
-  writeAdded(options, transaction, { offset, key: record.key }, { headers, epoch, part, reason: 'orphan', fill: offset });
+  writeAdded(
+    options,
+    transaction,
+    { offset, key: record.key },
+    { headers, epoch, part, reason: 'orphan', fill: offset },
+  );
   transaction.tally.count(tallyKeyOf({ timestampMs: nowMs }, headers, epoch), { emitted: markers, markers });
   transaction.afterCommit(() => options.metrics.orphans.inc(markers));
 }
 
-function reportUnreadable({ metrics, logger, partition }: OutputOptions, transaction: Transaction, { offset }: InputRecord): void {
+function reportUnreadable(
+  { metrics, logger, partition }: OutputOptions,
+  transaction: Transaction,
+  { offset }: InputRecord,
+): void {
   transaction.afterCommit(() => {
     metrics.fillForgotten.inc();
     logger.warn({ partition, offset }, 'cannot emit samples of an earlier record: its body is unreadable');

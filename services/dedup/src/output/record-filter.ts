@@ -121,8 +121,7 @@ export class RecordFilter {
     }
     const inOrder = dropped.length === 0 ? whole : rewriteBody(body, settings, new SampleIndexFilter(false, dropped));
     if (!inOrder.ok) return this.#undo(passage, inOrder);
-    for (const part of inOrder.parts)
-      writeDeduped(this.#options, transaction, record, { headers, epoch, part });
+    for (const part of inOrder.parts) writeDeduped(this.#options, transaction, record, { headers, epoch, part });
     if (order.passed.length + order.possibleRepeats.length + order.tooLate.length + order.refused.length > 0) {
       const newestMs = Math.max(reachedMs, Math.min(headers.span?.maxTimestampMs ?? -Infinity, receivedAtMs));
       const isLateReading = rule === 'pass' && epoch !== undefined;
@@ -156,7 +155,13 @@ export class RecordFilter {
   }
 
   /** Rewrites a body once more to emit its out-of-order samples in a separate record. */
-  async #passOutOfOrder(passage: Passage, body: Body, order: RepeatTracker, samples: number, reachedMs: number): Promise<void> {
+  async #passOutOfOrder(
+    passage: Passage,
+    body: Body,
+    order: RepeatTracker,
+    samples: number,
+    reachedMs: number,
+  ): Promise<void> {
     const { record, headers, transaction, epoch } = passage;
     const source = { epoch: epoch ?? 0, replica: epoch === undefined ? '' : (headers.pair?.replica ?? '') };
     const range = { ...source, reachedMs, key: tableKeyOf(record.key), unwritten: this.#unwritten() };

@@ -32,7 +32,8 @@ export async function recallInput(recalling: Recalling, skimmed: SkimmedSamples,
     if (entry === undefined || body === undefined) return;
     order.hear(entry);
     const tracker = trackers.get(streamIdOf(entry.headers) ?? '');
-    if (body.runs !== undefined) tracker?.filler?.list(entry, new ListedRecord(entry, body.runs, clockMs, body.valueBytes));
+    if (body.runs !== undefined)
+      tracker?.filler?.list(entry, new ListedRecord(entry, body.runs, clockMs, body.valueBytes));
     const mayWait = wasAccepted(trackers, entry, clockMs) && !isTakenBack(entry.headers, nowMs);
     if (mayWait && !passed.has(entry)) unfinished.push({ offset: record.offset, valueBytes: body.valueBytes });
   };

@@ -40,11 +40,7 @@ interface Cost {
 }
 
 /** @param restartsAt the times at which another instance takes over, which are multiples of the step */
-async function costOf(
-  fleet: Fleet,
-  restartsAt: readonly number[] = [],
-  step = STEP,
-): Promise<Cost> {
+async function costOf(fleet: Fleet, restartsAt: readonly number[] = [], step = STEP): Promise<Cost> {
   const records = fleetRecords(fleet);
   const between = (from: number, until: number): readonly TestRecord[] =>
     records.filter(({ timestampMs }) => timestampMs >= T0 + 1000 * from && timestampMs < T0 + 1000 * until);
@@ -134,7 +130,7 @@ test('a restart reads the log as often for six clusters as for one', async () =>
 });
 
 test('what a failover adds to a large cluster is spread over several ticks', async () => {
-  const large = { ...FAILOVER, seconds: 264, pods: 100, series: 500, batch: 2000, fate: lateFailover };
+  const large = { ...FAILOVER, seconds: 264, pods: 100, series: 500, batch: 2000 };
   const { delivery, burst } = await costOf(large);
   expect(delivery).toEqual({ ...WHOLE, current: 50_000 });
   expect(burst).toBeLessThan(40_000);

@@ -153,7 +153,8 @@ function judgeOrder(truth: SeriesTruth, output: readonly Traced[]): Breach[] {
       const followsWrongClock = last?.sources.some(isFarAhead) === true;
       // vmagent stamps a marker with the time of the scrape, which can be later than a series' own timestamps.
       const followsMarker = last?.stale === true && last.timestampMs > timestampMs;
-      if (!followsWrongClock && !followsMarker && !deliveries.some(isBehind)) breach('order', `${text(sample)} was sent in order`);
+      if (!followsWrongClock && !followsMarker && !deliveries.some(isBehind))
+        breach('order', `${text(sample)} was sent in order`);
       continue;
     }
     if (last !== undefined && timestampMs < last.timestampMs) breach('order', `${text(sample)} follows ${text(last)}`);

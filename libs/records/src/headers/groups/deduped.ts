@@ -18,11 +18,7 @@ export const DEDUPED_GROUPS = {
       TIME,
       'The newest sample of the partition’s earlier records. Nothing newer can repeat one of them.',
     ),
-    fill: header(
-      'fill',
-      NUMBER,
-      'The offset in `samples` at which it was emitted, unless it passed on arrival.',
-    ),
+    fill: header('fill', NUMBER, 'The offset in `samples` at which it was emitted, unless it passed on arrival.'),
     reason: header('reason', keyIn(MERGE_REASONS), 'Why its samples were emitted, if they did not pass on arrival.'),
     watermarkMs: header(
       'watermark',

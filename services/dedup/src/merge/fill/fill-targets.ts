@@ -94,7 +94,10 @@ function compares({ reason }: Rule): boolean {
  * shows whether their counters agree, and the interval of a target that is young.
  */
 function withEarlierScrapes({ view, recent, standby }: FillContext, due: readonly DueTarget[]): readonly DueTarget[] {
-  const changing = due.filter(({ key, rule, rows }) => (compares(rule) || Number.isNaN(view.upIntervalMs(key))) && !isSupplied(view, standby, rows));
+  const changing = due.filter(
+    ({ key, rule, rows }) =>
+      (compares(rule) || Number.isNaN(view.upIntervalMs(key))) && !isSupplied(view, standby, rows),
+  );
   if (changing.length === 0) return due;
   const allByKey = recent.runsOf(standby.replica, new Map(changing.map(({ key }) => [key, -Infinity])));
   return due.map((target) => {
@@ -130,7 +133,8 @@ async function fillBatch(context: FillContext, batch: readonly DueTarget[]): Pro
     for (const { offset, positions } of turnsOf([...entries.keys()], bySeries)) {
       const entry = entries.get(offset);
       const cause = { epoch, reason, fill: position.offset };
-      if (entry) await inTurn(() => writeEarlier(options, position.transaction, entry, positions, cause), options.clock);
+      if (entry)
+        await inTurn(() => writeEarlier(options, position.transaction, entry, positions, cause), options.clock);
     }
   }
   return picks.map(({ key }) => key);

@@ -16,8 +16,8 @@ import { election, end, failure, isOpenInSilence, orphanFromMs, type Rule, SILEN
 
 /** A tick fills this many series more than the stream has sent samples since the last one, so that commits stay small. */
 const TICK_SERIES = 20_000;
-/** A tick looks at this many open targets at a time. */
-const TICK_TARGETS = 64;
+/** Pending targets are searched for together until they have this many series, because each search walks the list. */
+const SEARCH_SERIES = 10_000;
 /** The listed records of a stream may take this much, and a little for each series. Older ones are then forgotten. */
 const LIST_BYTES = 4 * 1_048_576;
 const LIST_BYTES_OF_SERIES = 96;
@@ -91,7 +91,9 @@ export class Filler {
   /** Lists a record of any replica. */
   list(entry: ReplicaRecord, record: ListedRecord): void {
     this.recent.add(record);
-    const isBacklog = entry.headers.resumed === true || this.#options.order.isCatchingUp(this.#tableKey, record.replica, record.arrivedMs);
+    const isBacklog =
+      entry.headers.resumed === true ||
+      this.#options.order.isCatchingUp(this.#tableKey, record.replica, record.arrivedMs);
     if (!isBacklog) this.#heardMs.set(record.replica, record.arrivedMs);
   }
 
@@ -177,7 +179,9 @@ export class Filler {
     for (const key of this.#view().targets.all.keys()) this.#ofStandby.set(key, -Infinity);
     this.#options.store(stream.id, position);
     const fields = { ...stream.name, elected: this.#arrivals.elected, standby: this.#standby ?? '' };
-    position.transaction.afterCommit(() => this.#options.logger.info(fields, 'a standby fills in for a silent replica'));
+    position.transaction.afterCommit(() =>
+      this.#options.logger.info(fields, 'a standby fills in for a silent replica'),
+    );
   }
 
   #noticeReturn(position: Position): void {
@@ -202,19 +206,29 @@ export class Filler {
   }
 
   async #fillPending(maxSeries: number, position: Position): Promise<void> {
-    const keys = new Set([...this.#ofElected.keys(), ...this.#ofStandby.keys()]).values();
-    for (let series = 0; series < maxSeries; ) {
-      const some = Array.from({ length: TICK_TARGETS }, () => keys.next().value).filter((key) => key !== undefined);
-      if (some.length === 0) return;
-      series += await this.#fill(some, position);
+    const { targets } = this.#view();
+    let keys: number[] = [];
+    let searched = 0;
+    let read = 0;
+    for (const key of new Set([...this.#ofElected.keys(), ...this.#ofStandby.keys()])) {
+      keys.push(key);
+      searched += targets.rowsOf(key).length;
+      if (searched < SEARCH_SERIES) continue;
+      read += await this.#fill(keys, position);
+      if (read >= maxSeries) return;
+      keys = [];
+      searched = 0;
     }
+    await this.#fill(keys, position);
   }
 
   /** Fills those of some targets that are pending. Returns the number of series that it had to read. */
   async #fill(keys: readonly number[], position: Position): Promise<number> {
     const { elected } = this.#arrivals;
     const view = this.#view();
-    const afterElection = this.#isNewlyElected(position.nowMs) ? election(this.#isCatchingUp(position.nowMs)) : undefined;
+    const afterElection = this.#isNewlyElected(position.nowMs)
+      ? election(this.#isCatchingUp(position.nowMs))
+      : undefined;
     const ofElected = take(this.#ofElected, keys, () => afterElection);
     const series = await this.#fillFrom(elected, ofElected, position);
     const ofStandby = take(this.#ofStandby, keys, (key) => this.#ruleOf(key, view, position.nowMs)).filter(
@@ -235,7 +249,10 @@ export class Filler {
     };
     const context = { options, view: this.#view(), recent: this.recent, epoch: elected.epoch, position };
     const untilMs = replica === elected.replica ? this.#state.electedAtMs : Infinity;
-    const { keys, oversized, series } = await fillTargets({ ...context, standby: { replica, untilMs, waitingMs } }, open);
+    const { keys, oversized, series } = await fillTargets(
+      { ...context, standby: { replica, untilMs, waitingMs } },
+      open,
+    );
     if (replica !== elected.replica) for (const key of keys) this.#foreign.set(key, -Infinity);
     if (oversized.length > 0) {
       this.oversizedAtMs = position.nowMs;
@@ -294,7 +311,11 @@ function widen(pending: Pending, key: number, sinceMs: number): void {
 }
 
 /** Removes some targets from those that are pending, and returns the ones that a rule holds open. */
-function take(pending: Pending, keys: readonly number[], ruleOf: (key: number) => Rule | undefined): readonly OpenTarget[] {
+function take(
+  pending: Pending,
+  keys: readonly number[],
+  ruleOf: (key: number) => Rule | undefined,
+): readonly OpenTarget[] {
   return keys.flatMap((key) => {
     const sinceMs = pending.get(key);
     pending.delete(key);

@@ -50,7 +50,9 @@ export function pickSamples(
   const isSupplied = series.some(({ last }, at) => last?.isOfStandby === true || (picked[at]?.length ?? 0) > 0);
   if (!isSupplied) return [];
   const inCompany: Scrapes = { ...alone, beginAfterMs: target.othersMs };
-  return series.map((one, at) => (one.last?.isStale === false ? (picked[at] ?? []) : pickOfSeries(one, rule, inCompany)));
+  return series.map((one, at) =>
+    one.last?.isStale === false ? (picked[at] ?? []) : pickOfSeries(one, rule, inCompany),
+  );
 }
 
 function pickOfSeries(series: OfferedSeries, rule: Rule, scrapes: Scrapes): readonly OfferedSample[] {

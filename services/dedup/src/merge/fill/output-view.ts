@@ -7,9 +7,7 @@ import type { Sources } from '../../output/sources.ts';
 import type { LastSample } from './rules.ts';
 
 /** The state of a target's `up`. Several scrapes can share a target, and each may have an `up` of its own. */
-export type Health =
-  | { readonly kind: 'other' | 'removed' }
-  | { readonly kind: 'failing'; readonly failedMs: number };
+export type Health = { readonly kind: 'other' | 'removed' } | { readonly kind: 'failing'; readonly failedMs: number };
 
 const OTHER: Health = { kind: 'other' };
 
@@ -36,7 +34,13 @@ export class OutputView {
     const timestampMs = row < 0 ? -Infinity : table.lastMs(row);
     if (timestampMs === -Infinity) return undefined;
     const isOfStandby = this.replicaOf(row) === standby;
-    return { timestampMs, isStale: table.hasEnded(row), value: table.value(row), valueMs: this.valueMs(row), isOfStandby };
+    return {
+      timestampMs,
+      isStale: table.hasEnded(row),
+      value: table.value(row),
+      valueMs: this.valueMs(row),
+      isOfStandby,
+    };
   }
 
   /** Returns the timestamp of the newest value of a series. */
