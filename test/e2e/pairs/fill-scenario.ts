@@ -18,7 +18,7 @@ import { scrapedSamples, storedSamples } from '../../harness/stage/query.ts';
 import { clusterStatus, metric, untilElected, untilSeen } from '../../harness/stage/tandem-api.ts';
 import { describePhases } from './phases.ts';
 
-/** One pair writes as two clusters: with fills and without. */
+/** One pair writes as two clusters: with fills, and without. */
 const FILLED = 'filled';
 const UNFILLED = 'unfilled';
 const CLUSTERS = [
@@ -68,7 +68,8 @@ export function describeFills(scenarios: readonly FillScenario[]): void {
       },
       { title: 'the fill ends when the elected replica can scrape the target again', play: serveAgain },
       {
-        title: 'the output has no gaps, duplicates, foreign samples, counter resets or stale markers',
+        title:
+          'the failed scrape’s markers stand until the standby’s next scrape, and nothing else is missing, doubled or foreign',
         play: expectWhole,
       },
       {
@@ -141,7 +142,7 @@ async function refuseElected(run: FillRun): Promise<void> {
 async function serveAgain(run: FillRun): Promise<void> {
   run.servedMs = Date.now();
   run.stage.guarded.serve();
-  await untilArrived(run.stage, Date.now() + 2 * SPACING_MS + OBSERVE_MS, [FILLED, UNFILLED]);
+  await untilArrived(run.stage, run.servedMs + 2 * SPACING_MS + OBSERVE_MS, [FILLED, UNFILLED]);
   const during = { fromMs: run.refusedMs + SPACING_MS, toMs: run.servedMs - SCRAPE_TIMEOUT_MS };
   expect(new Set(run.readerOf(FILLED, during))).toEqual(new Set([READERS['b']]));
   const after = { fromMs: run.servedMs + 2 * SPACING_MS, toMs: Infinity };
@@ -152,15 +153,22 @@ async function expectWhole(run: FillRun): Promise<void> {
   const { a, b, store, recorder } = run.stage;
   const ofA = await scrapedSamples(a.url, JOB);
   const ofB = await scrapedSamples(b.url, JOB);
-  const bounds = { spacingMs: SPACING_MS, replicas: [within(ofTarget(ofB), run.span())] };
-  expect(seamFaults(run.copy(FILLED), bounds)).toEqual([]);
-  await untilPasses('whole series in the store', async () => {
-    const stored = within(ofTarget(await storedSamples(store.url, FILLED)), run.span());
-    expect(seamFaults(stored, bounds)).toEqual([]);
-  });
+  const markers = markersOf(recorder, FILLED);
+  expect(markers).toEqual(expect.arrayContaining([...markersOf(recorder, UNFILLED)]));
+  expect(markers).toHaveLength(run.copy(FILLED).size);
+  const failedMs = markers[0]?.[1][0] ?? NaN;
+  for (const span of [
+    { ...run.span(), toMs: failedMs },
+    { ...run.span(), fromMs: failedMs + 1 },
+  ]) {
+    const bounds = { spacingMs: SPACING_MS, replicas: [within(ofTarget(ofB), span)] };
+    expect(seamFaults(within(run.copy(FILLED), span), bounds)).toEqual([]);
+    await untilPasses('whole series in the store', async () => {
+      expect(seamFaults(within(ofTarget(await storedSamples(store.url, FILLED)), span), bounds)).toEqual([]);
+    });
+  }
   const { unexpected, otherValue, twice } = compare(run.copy(FILLED), both(ofA, ofB));
   expect({ unexpected, otherValue, twice }).toEqual({ unexpected: [], otherValue: [], twice: [] });
-  expect(markersOf(recorder, FILLED)).toEqual([]);
   expect(recorder.disorder).toEqual([]);
   // The healthy target's samples come from the elected replica throughout.
   const ofHealthy = (samples: Samples): Samples => within(ofTarget(samples, 'healthy'), run.span());
@@ -194,14 +202,13 @@ async function expectGap(run: FillRun): Promise<void> {
 async function refuseBoth(run: FillRun): Promise<void> {
   const { guarded, recorder } = run.stage;
   guarded.refuse('a', 'b');
-  await until(() => markersOf(recorder, FILLED).length > 0, {
-    what: 'the series to end',
-  });
+  // The first marker of each series is from the time when only the elected replica was refused.
+  await until(() => markersOf(recorder, FILLED).some(([, times]) => times.length > 1), { what: 'the series to end' });
   guarded.serve();
   await untilArrived(run.stage, Date.now() + OBSERVE_MS, [FILLED, UNFILLED]);
   const markers = markersOf(recorder, FILLED);
   expect(markers.map(([series]) => series).toSorted()).toEqual([...run.copy(FILLED).keys()].toSorted());
-  expect(markers.filter(([, times]) => times.length !== 1)).toEqual([]);
+  expect(markers.filter(([, times]) => times.length !== 2)).toEqual([]);
   expect(recorder.disorder).toEqual([]);
 }
 
