@@ -143,7 +143,7 @@ class PromMetrics implements Metrics {
       const metric = await this.#registryOf(definition).getSingleMetric(name)?.get();
       if (metric === undefined) continue;
       const { help, type, values } = metric;
-      found.push({ name, help, type: String(type) as MetricValues['type'], ...definition, values });
+      found.push({ name, help, type: type as MetricValues['type'], ...definition, values });
     }
     return found;
   };
