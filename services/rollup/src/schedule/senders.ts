@@ -189,7 +189,7 @@ export class Senders {
     }
   }
 
-  /** Notes a watermark, and returns the senders that it has left behind for good. */
+  /** Notes a watermark, and returns the senders that it has left behind for good, and those that are retired. */
   pass(watermarkMs: number, keptMs: number): readonly SenderName[] {
     if (watermarkMs <= this.watermarkMs) return [];
     this.watermarkMs = watermarkMs;
@@ -202,7 +202,8 @@ export class Senders {
       if (others.length === 0) this.#byTenant.delete(tenant);
       else this.#byTenant.set(tenant, others);
     }
-    return gone.map(([, { name }]) => name);
+    const retired = this.#byKey.values().filter(({ standing }) => standing === 'retired');
+    return [...gone.map(([, { name }]) => name), ...retired.map(({ name }) => name)];
   }
 
   /**

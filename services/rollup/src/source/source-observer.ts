@@ -24,7 +24,7 @@ export interface SourceObserver {
   unsaved(problem: string): void;
   /** Reports the number of selected series. */
   progress(series: number): void;
-  /** A sender has been silent for so long that evaluations no longer count as lacking it. */
+  /** A sender is retired, or has been silent for so long that evaluations no longer count as lacking it. */
   forgotten(sender: SenderName): void;
   /** A cluster has been silent for so long that some of a group's evaluations are left out for it. */
   skipped(group: PlannedGroup, evaluations: number): void;

@@ -59,3 +59,19 @@ test.each([
     expect(await stage.metrics.render()).toMatch(/^tandem_rollup_incomplete_evaluations_total\{.*cluster="gone"/mu);
   });
 });
+
+test('a cluster that is retired no longer counts as lacking, so that doctor stops warning of it', async () => {
+  const requests = requestsOf([...STEADY.map((queue) => ({ ...queue, until: 300 })), ...goneAt(20, 0)]);
+  const rules = { Both: 'x or y' };
+  const stage = new Stage({ rules, interval: `${EVERY}s`, requests, dedup: { watermark_patience: '80s' } });
+  const lacking = /^tandem_rollup_incomplete_evaluations_total\{.*cluster="gone"/mu;
+  await stage.run(async () => {
+    await stage.passTo(240, 5);
+    await within(stage, 'Both', 15)();
+    expect(await stage.metrics.render()).toMatch(lacking);
+    await stage.retire('gone', 0);
+    await stage.passTo(270, 5);
+    await within(stage, 'Both', 15)();
+    expect(await stage.metrics.render()).not.toMatch(lacking);
+  });
+});
