@@ -44,6 +44,12 @@ existingConfigMaps: []
 # On Kafka, runs `tandem topics create` before each pod starts, except those of alerts.
 createTopics: true
 
+# On Kafka, a hook runs `tandem migrate` before each upgrade. It does nothing unless the log's format changes.
+migration:
+  enabled: true
+  # It inherits pod, except for extraArgs and extraContainers.
+  pod: {}
+
 # On Kafka, the label of a pod that holds its zone. It becomes stream.kafka.client_rack, to read from a near replica.
 rackLabel: ''
 

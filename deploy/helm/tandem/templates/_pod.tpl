@@ -4,10 +4,11 @@
 {{- $component := last . -}}
 {{- $values := $root.Values -}}
 {{- $pod := $component.pod -}}
+{{- $isMigration := eq $component.command "migrate" -}}
 {{- /* The alerts service has to start while Kafka is down. It waits for the topics that the other pods create. */ -}}
-{{- $createsTopics := and $values.createTopics (ne $component.command "alerts") (eq (dig "stream" "driver" "" $values.config) "kafka") -}}
+{{- $createsTopics := and $values.createTopics (ne $component.command "alerts") (not $isMigration) (eq (dig "stream" "driver" "" $values.config) "kafka") -}}
 {{- $annotations := dict "kubectl.kubernetes.io/default-container" "tandem" -}}
-{{- if $values.scrapeAnnotations -}}
+{{- if and $values.scrapeAnnotations (not $isMigration) -}}
   {{- $_ := merge $annotations (dict
     "prometheus.io/scrape" "true"
     "prometheus.io/port" (toString $component.port)
@@ -25,6 +26,9 @@ spec:
   automountServiceAccountToken: {{ and (has $component.command (list "up" "rollup")) (not (empty (include "tandem.readsRules" $root))) }}
   # Service links such as TANDEM_INGEST_PORT would share their prefix with Tandem's settings.
   enableServiceLinks: false
+  {{- if $isMigration }}
+  restartPolicy: Never
+  {{- end }}
   {{- $fields := merge
     (pick $pod "terminationGracePeriodSeconds" "priorityClassName" "nodeSelector" "tolerations")
     (include "tandem.placement" $component | fromJson)
@@ -46,10 +50,12 @@ spec:
     - name: tandem
       args:
         - {{ $component.command }}
-        - --web.listen-address=:{{ $component.port }}
+        {{- /* Three minutes outlast the grace period of pods that were just deleted, and fit Helm's default timeout. */}}
+        - {{ $isMigration | ternary "--wait=3m" (print "--web.listen-address=:" $component.port) }}
         {{- if eq $component.command "alerts" }}{{ include "tandem.alertsArgs" (include "tandem.config" $root | fromYaml) | nindent 8 }}{{ end }}
         {{- with $pod.extraArgs }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- include "tandem.container" . | nindent 6 }}
+      {{- if not $isMigration }}
       ports:
         - name: http
           containerPort: {{ $component.port }}
@@ -58,6 +64,7 @@ spec:
           containerPort: {{ . }}
         {{- end }}
       {{- include "tandem.probes" $values | trim | nindent 6 }}
+      {{- end }}
       {{- if and (eq $values.mode "split") (or $component.hasClients $component.hasViewers) }}
       # Keep serving until the Service has stopped sending requests here.
       lifecycle:
@@ -68,7 +75,7 @@ spec:
   volumes:
     - name: config
       secret:
-        secretName: {{ include "tandem.fullname" $root }}-config
+        secretName: {{ $isMigration | ternary $component.name (include "tandem.fullname" $root) }}-config
     - name: tmp
       emptyDir: {}
     {{- if not $component.persistence.enabled }}

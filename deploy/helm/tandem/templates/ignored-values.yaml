@@ -13,6 +13,7 @@
 {{- $rules := list
   (list (not $isSplit) (print (join ".pod " $services) ".pod" | splitList " ") "needs mode: split; use pod instead")
   (list (not $isSplit) (concat $services (list "keda" "podDisruptionBudget")) "needs mode: split")
+  (list (ne (dig "stream" "driver" "" $values.config) "kafka") (list "migration.pod") "needs config.stream.driver: kafka")
   (list $isSplit (list "persistence") "needs mode: single")
   (list (not (has "rollup" $running)) (list "rollup") "needs rule files or federation selectors in config.rollup")
   (list (not (has "forward" $running)) (list "forward") "needs config.forward.targets")

@@ -18,6 +18,8 @@ export interface Release {
   readonly values?: object;
   /** Another version of `deploy/helm`. */
   readonly folder?: string;
+  /** Whether `render` includes the hook that migrates the log. */
+  readonly withHooks?: boolean;
   /** The cluster to use. Without it, only commands that need none may run. */
   readonly kubeconfig?: string;
 }
@@ -50,7 +52,8 @@ export async function runHelm(command: readonly string[], release: Release): Pro
 }
 
 export async function render(release: Release): Promise<Manifest[]> {
-  return parseManifests(await runHelm(['template', release.name ?? 'tandem'], release));
+  const flags = release.withHooks === true ? [] : ['--no-hooks'];
+  return parseManifests(await runHelm(['template', ...flags, release.name ?? 'tandem'], release));
 }
 
 export function parseManifests(text: string): Manifest[] {

@@ -56,7 +56,8 @@ async function objectionsTo(manifests: readonly Manifest[], options = { dryRun: 
 /** Installs or upgrades a release, and returns Helm's output. */
 async function upgrade(name: string, release: Release, ...flags: string[]): Promise<string> {
   // The server checks the fields anyway, so Helm need not load its schemas each time.
-  return runHelm(['upgrade', '--install', '--disable-openapi-validation', ...flags, name], {
+  // It has no controller that would run the Job of a hook.
+  return runHelm(['upgrade', '--install', '--disable-openapi-validation', '--no-hooks', ...flags, name], {
     ...release,
     kubeconfig: api.kubeconfig,
   });
@@ -106,7 +107,7 @@ describeWith('on an API server that enforces the restricted Pod Security Standar
 
   describe('the manifests and their pods are admitted without a warning', () => {
     test.each(Object.entries(RELEASES))('with %s', async (_title, release) => {
-      expect(await objectionsTo(await render(release))).toEqual([]);
+      expect(await objectionsTo(await render({ ...release, withHooks: true }))).toEqual([]);
     });
 
     test.each(['embedded', 'kafka'] as const)('with the production values for the log %s', async (log) => {
@@ -194,6 +195,14 @@ describeWith('on an API server that enforces the restricted Pod Security Standar
       expect(await workloadsIn(example)).toMatchObject(before.map(({ uid }) => ({ uid, labels })));
       expect(notes.match(/^The pod label app.kubernetes.io\/component of \S+ is ignored/gm)).toHaveLength(count);
     });
+  });
+
+  test('an upgrade on Kafka changes no workload until the migration has ended', async () => {
+    await upgrade('hooked', { example: 'split' });
+    const before = await workloadsIn('hooked');
+    const next = { example: 'split', values: { commonLabels: { owner: 'metrics' } } } as const;
+    await expect(upgrade('hooked', next, '--no-hooks=false', '--timeout=2s')).rejects.toThrow('pre-upgrade hooks failed');
+    expect(await workloadsIn('hooked')).toEqual(before);
   });
 
   test('an upgrade that changes an immutable field is refused', async () => {

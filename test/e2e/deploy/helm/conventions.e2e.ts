@@ -61,6 +61,18 @@ describeWith('the Helm chart', () => {
     for (const { spec } of workloadsOf(manifests)) expect(spec.selector.matchLabels).not.toHaveProperty('owner');
   });
 
+  test('migrates a log on Kafka before an upgrade, in a pod that has the new files and can end', async () => {
+    const hooksOf = async (release: Release): Promise<Manifest[]> =>
+      (await render({ ...release, withHooks: true })).filter((each) => JSON.stringify(each).includes('pre-upgrade'));
+    const hooks = await hooksOf({ example: 'split', values: EVERYTHING });
+    expect(hooks.map(({ kind }) => kind).toSorted()).toEqual(['Job', 'NetworkPolicy', 'Secret']);
+    const job = hooks.find(({ kind }) => kind === 'Job') as Workload;
+    const { containers, initContainers, volumes } = job.spec.template.spec;
+    expect([containers.map(({ args }) => args), initContainers]).toEqual([[['migrate', '--wait=3m']], undefined]);
+    expect(volumes[0]?.secret?.secretName).toBe(ofKind(hooks, 'Secret')[0]?.metadata.name);
+    expect(await hooksOf({ example: 'single' })).toEqual([]);
+  });
+
   test('takes another name, and adds objects that may use templates', async () => {
     const extraObjects = [
       { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: '{{ .Release.Name }}-a' } },

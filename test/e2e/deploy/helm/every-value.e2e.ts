@@ -68,7 +68,7 @@ const LEAVES = leavesOf(SCHEMA, [])
     return { path, mark, choices, value: choices?.[0] ?? rules ?? marked(schema, mark) };
   });
 
-const OF_SPLIT = /^(?:ingest|dedup|rollup|forward|alerts|console|keda|podDisruptionBudget|createTopics)\b/;
+const OF_SPLIT = /^(?:ingest|dedup|rollup|forward|alerts|console|keda|podDisruptionBudget|createTopics|migration)\b/;
 
 /** Some values exclude others, so no release has all. */
 const RELEASES: readonly { example: Release['example']; has: (path: string) => boolean; more: Entry[] }[] = [
@@ -97,7 +97,7 @@ function releaseOf({ example, has, more }: (typeof RELEASES)[number], ...changes
 
 /** The text of the manifests, with their Secrets decoded. */
 async function textOf(release: Release): Promise<string> {
-  const manifests = await render(release);
+  const manifests = await render({ ...release, withHooks: true });
   const files = ofKind(manifests, 'Secret').flatMap(({ data }) => Object.values(data).map(atob));
   return JSON.stringify([manifests, files]);
 }
