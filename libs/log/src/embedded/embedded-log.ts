@@ -35,8 +35,6 @@ const MAX_GROUP_LENGTH = 249;
 
 /** The log, with what only its own files allow. */
 export interface EmbeddedLog extends Log {
-  /** Whether the folder has an older format, so that this client reads a temporary copy. */
-  readonly isCopy: boolean;
   usage(): LogUsage;
   /** Lists the partitions that groups have claimed at any time. */
   claimed(): readonly GroupPartition[];
@@ -55,7 +53,7 @@ export interface EmbeddedLog extends Log {
 /**
  * Opens the log in a data directory, which any number of clients and processes on the machine may share.
  *
- * @throws {LogError} `misconfigured` if the directory has a format that `access` rules out, `unavailable` if it cannot be opened
+ * @throws {LogError} `earlier-format` if the directory has to be converted, `unavailable` if it cannot be opened
  */
 export async function openEmbeddedLog(options: EmbeddedLogOptions): Promise<EmbeddedLog> {
   return new Client(await openStore(options), options);
@@ -197,10 +195,6 @@ class Client implements EmbeddedLog {
     } catch (cause) {
       throw writeError(cause, this.#store.path);
     }
-  }
-
-  get isCopy(): boolean {
-    return this.#store.copy !== undefined;
   }
 
   usage(): LogUsage {

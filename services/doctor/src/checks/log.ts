@@ -19,12 +19,6 @@ import { type Located, outOfSight } from './locate.ts';
 import { spreadFindings } from './spread.ts';
 
 const CHECK_ACCESS = 'Run doctor with the services’ version and as their user. If the log is large, raise --timeout.';
-const OLDER_FORMAT: Finding = {
-  health: 'warning',
-  problem: 'The log has the format of an older version, so a temporary copy of it was examined.',
-  remedy:
-    'The first start of this version converts it for good. To be able to go back, copy the folder with "cp -a" first.',
-};
 
 /** Never rejects. */
 export async function checkLog(located: Located, timeoutMs: number): Promise<readonly Check[]> {
@@ -61,7 +55,6 @@ export async function checkLog(located: Located, timeoutMs: number): Promise<rea
     ...examined.findings,
     ...spreadFindings(config.stream.spread, open.config.stream.spread),
     ...(examined.isReadable ? await within(timeoutMs, () => leftoverFindings(open)).catch(() => []) : []),
-    ...(driver?.isCopy === true ? [OLDER_FORMAT] : []),
   ];
   const ofAlerts =
     examined.isReadable || driver === undefined

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
 
 import { type Log, topicName, TOPICS, type TopicId } from '@tandem/log';
-import { type EmbeddedLog, hasEmbeddedLog, type Needs, openEmbeddedLog } from '@tandem/log/embedded';
+import { type EmbeddedLog, hasEmbeddedLog, type Needs, needsConversion, openEmbeddedLog } from '@tandem/log/embedded';
 import type { KafkaLog } from '@tandem/log/kafka';
 import type { Logger } from '@tandem/runtime/telemetry';
 
+import { convertLmdb } from '../format-8/lmdb/convert.ts';
 import type { MigrationConfig } from '../step/step.ts';
 import { type LogState, migrate, type MigrateOptions } from './migrate.ts';
 
@@ -25,13 +26,17 @@ export async function migrateInstallation(installation: Installation, options: R
   const run = (driver: Log, consumers: MigrateOptions['consumers']): Promise<LogState> =>
     migrate({ ...options, driver, config, consumers, deliver, unsealedMs }).finally(() => driver.close());
   const prefix = config.stream.kafka.topic_prefix;
+  const path = join(config.storage.path, 'log');
+  // Beside Kafka, embedded leases use the folder too.
+  if (needsConversion(path)) {
+    options.report('converting the embedded log');
+    await convertLmdb(path, logger, needs);
+  }
   if (config.stream.driver === 'kafka') {
     const kafka = await installation.openKafka();
     return run(kafka, () => groupsWithMembers(kafka, prefix));
   }
-  const path = join(config.storage.path, 'log');
   if (!hasEmbeddedLog(path)) return 'absent';
-  await (await openEmbeddedLog({ path, logger, needs, housekeepingMs: Infinity })).close();
   // Nothing may be freed while the consumers are unknown. `storage.max_size` does not apply, because a log that is
   // full of samples must be migrated too.
   const log = await openEmbeddedLog({ path, logger, needs: () => undefined, housekeepingMs: Infinity });

@@ -35,7 +35,7 @@ const SAMPLE_TOPIC = /(?:samples|deduped|rollups|aggregates)(?:\.v\d+)?$/u;
 
 /**
  * Whether `storage.path` has an embedded log with samples that a store still waits for, and which the operator has not
- * given up. A log that cannot be read has none to deliver.
+ * given up. A log that cannot be read has none to deliver, unless it only has to be converted first.
  */
 export async function hasUndeliveredSamples(config: Pick<LogKeys, 'storage'>): Promise<boolean> {
   const { path } = config.storage;
@@ -44,7 +44,7 @@ export async function hasUndeliveredSamples(config: Pick<LogKeys, 'storage'>): P
     const log = await openExistingDriver(config, NO_LOGGER);
     return await hasUnreadSamples(log).finally(() => log.close());
   } catch (error) {
-    if (error instanceof LogError) return false;
+    if (error instanceof LogError) return error.reason === 'earlier-format';
     throw error;
   }
 }

@@ -201,7 +201,9 @@ describeWith('on an API server that enforces the restricted Pod Security Standar
     await upgrade('hooked', { example: 'split' });
     const before = await workloadsIn('hooked');
     const next = { example: 'split', values: { commonLabels: { owner: 'metrics' } } } as const;
-    await expect(upgrade('hooked', next, '--no-hooks=false', '--timeout=2s')).rejects.toThrow('pre-upgrade hooks failed');
+    await expect(upgrade('hooked', next, '--no-hooks=false', '--timeout=2s')).rejects.toThrow(
+      'pre-upgrade hooks failed',
+    );
     expect(await workloadsIn('hooked')).toEqual(before);
   });
 

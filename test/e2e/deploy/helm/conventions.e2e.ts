@@ -7,8 +7,8 @@ import { tempDir } from '@tandem/testing';
 import { requires } from '@tandem/testing/suites';
 import { parse } from 'yaml';
 
-import { helm, HELM_FOLDER, render } from './chart.ts';
-import { type Manifest, named, ofKind, workloadsOf } from './manifests.ts';
+import { helm, HELM_FOLDER, type Release, render } from './chart.ts';
+import { type Manifest, named, ofKind, type Workload, workloadsOf } from './manifests.ts';
 import { EVERYTHING, ON, RULES } from './releases.ts';
 
 const describeWith = await requires(helm);

@@ -9,7 +9,7 @@ const MIB = 1_048_576;
 export interface EmbeddedLogOptions {
   /** The data directory, which a writer creates. It must be local, because appends are not atomic over a network. */
   readonly path: string;
-  /** Default `convert`. */
+  /** Default `write`. */
   readonly access?: Access;
   /** The clock for append times, in Unix ms. Default `Date.now`. */
   readonly now?: () => number;
@@ -45,7 +45,7 @@ export interface EmbeddedLogOptions {
 export function openStore(options: EmbeddedLogOptions): Promise<Store> {
   return Store.open({
     ...options,
-    access: options.access ?? 'convert',
+    access: options.access ?? 'write',
     now: options.now ?? Date.now,
     logger: options.logger ?? NO_LOGGER,
     maxBytes: options.maxBytes ?? Infinity,

@@ -1,15 +1,14 @@
-import { mkdirSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 import { LogError, messageOf } from '../../log-error.ts';
+import { earlierFormatError } from '../../repartition/stored-layout.ts';
 import type { Damage } from '../files/damage.ts';
 import { listSegments } from '../files/folder.ts';
 import type { Entry } from '../files/segment.ts';
 import type { WrittenCommit } from '../journal/contents.ts';
 import { Journal } from '../journal/journal.ts';
 import type { RowReader } from '../journal/tables.ts';
-import { convertLmdb, expectConverted } from '../lmdb/convert.ts';
-import { type TemporaryCopy, temporaryCopyOf } from '../lmdb/temporary-copy.ts';
 import { Cleaner } from '../space/cleaner.ts';
 import { Housekeeper, type HousekeeperOptions } from '../space/housekeeper.ts';
 import { Space, type SpaceOptions } from '../space/space.ts';
@@ -20,11 +19,8 @@ import { Handover } from '../access/handover.ts';
 import { PartitionReader } from '../access/partition-reader.ts';
 import { WriteQueue } from '../access/write-queue.ts';
 
-/**
- * What a client may do to the folder. With `read` it changes no byte, and reads an older format from a temporary copy.
- * With `write` it refuses an older format, and with `convert` it replaces that by this version's.
- */
-export type Access = 'read' | 'write' | 'convert';
+/** What a client may do to the folder. With `read` it changes no byte. */
+export type Access = 'read' | 'write';
 
 export interface StoreOptions extends SpaceOptions, HousekeeperOptions {
   readonly access: Access;
@@ -37,12 +33,23 @@ export interface StoreOptions extends SpaceOptions, HousekeeperOptions {
 export function hasEmbeddedLog(path: string): boolean {
   return (
     statSync(path, { throwIfNoEntry: false })?.isDirectory() === true &&
-    (hasLmdb(path) || listSegments(path).length > 0)
+    (lmdbBytes(path) !== undefined || listSegments(path).length > 0)
   );
 }
 
-function hasLmdb(path: string): boolean {
-  return statSync(join(path, 'data.mdb'), { throwIfNoEntry: false })?.isFile() === true;
+/** A conversion leaves a file of this size, which only keeps the releases away that stored the log in it. */
+const SIGNPOST_BYTES = 16_384;
+
+function lmdbBytes(path: string): number | undefined {
+  return statSync(join(path, 'data.mdb'), { throwIfNoEntry: false })?.size;
+}
+
+/** Whether a folder holds the log of the first releases, or a conversion of it that `tandem migrate` has to finish. */
+export function needsConversion(path: string): boolean {
+  if (!existsSync(path)) return false;
+  const bytes = lmdbBytes(path) ?? SIGNPOST_BYTES;
+  if (bytes > SIGNPOST_BYTES || readdirSync(path).some((name) => name.startsWith('convert'))) return true;
+  return bytes < SIGNPOST_BYTES && listSegments(path).length === 0;
 }
 
 /** A data directory shared by all clients in this process that write, so that they batch their commits. */
@@ -59,8 +66,6 @@ export class Store {
   readonly reader: PartitionReader;
   readonly space: Space;
   readonly cleaner: Cleaner;
-  /** Set if the folder has an older format, and the store reads this in its place. */
-  readonly copy: TemporaryCopy | undefined;
   readonly #options: StoreOptions;
   readonly #housekeeper: Housekeeper;
   /** Bytes by partition. */
@@ -68,9 +73,8 @@ export class Store {
   #refCount = 1;
   #closing: Promise<void> | undefined;
 
-  private constructor(options: StoreOptions, copy?: TemporaryCopy) {
-    const { logger, now, tombstoneMs } = options;
-    const path = copy?.path ?? options.path;
+  private constructor(options: StoreOptions) {
+    const { path, logger, now, tombstoneMs } = options;
     const isReadOnly = options.access === 'read';
     const isExpired = ({ isTombstone, timeMs, key }: Entry): boolean =>
       isTombstone && key !== undefined && timeMs < now() - tombstoneMs;
@@ -91,7 +95,6 @@ export class Store {
       store: (run) => queue.change(run),
     });
     this.#options = options;
-    this.copy = copy;
     this.path = path;
     this.journal = journal;
     this.queue = queue;
@@ -143,13 +146,10 @@ export class Store {
   }
 
   static async #create(options: StoreOptions): Promise<Store> {
-    const { path, logger, access } = options;
-    let copy: TemporaryCopy | undefined;
+    const { path, access } = options;
     try {
-      if (access === 'read') copy = await temporaryCopyOf(path);
-      else if (access === 'write') await expectConverted(path);
-      else await convertLmdb(path, logger, options.needs);
-      const store = new Store(options, copy);
+      if (needsConversion(path)) throw earlierFormatError(path);
+      const store = new Store(options);
       await store.journal.open();
       store.changes.start();
       if (store.rows.all('sessions').size > 0) store.changes.expectOthers();
@@ -157,7 +157,6 @@ export class Store {
       if (access !== 'read') Store.#open.set(path, store);
       return store;
     } catch (error) {
-      copy?.remove();
       if (error instanceof LogError) throw error;
       throw new LogError('unavailable', `cannot open the log in "${path}": ${messageOf(error)}`, { cause: error });
     }
@@ -206,7 +205,6 @@ export class Store {
     await this.queue.idle();
     this.changes.close();
     await this.journal.close();
-    this.copy?.remove();
     if (Store.#open.get(this.path) === this) Store.#open.delete(this.path);
   }
 

@@ -21,9 +21,9 @@ import type { LogHealth } from './health.ts';
 /** The sections of the configuration that say where the log is. */
 export type LogConfig = Pick<TandemConfig, 'storage' | 'stream'> & Partial<Pick<TandemConfig, 'rollup'>>;
 
-/** A service passes these when it opens the log. A command passes none, and fails where a service would wait or convert. */
+/** A service passes these when it opens the log. A command passes none, and fails where a service would wait. */
 interface LogObservers {
-  /** Called with the stored layout, if there is one. */
+  /** Called with the stored layout. */
   readonly onLayout?: (layout: LogLayout) => void;
   readonly health?: LogHealth;
   readonly needs?: Needs;
@@ -52,13 +52,12 @@ export async function openDriver(
   if (config.stream.driver === 'embedded') {
     const { openEmbeddedLog } = await import('@tandem/log/embedded');
     const path = join(config.storage.path, 'log');
-    const access = health === undefined || isGuest ? 'write' : 'convert';
     if (health !== undefined) requireWritable(path);
     const onDiskFull = (isFull: boolean): void => health?.reportDisk(resolve(config.storage.path), isFull);
     const keepsBacklog = (topic: string): boolean =>
       config.stream.keep_backlog &&
       isTopicOf(config.stream.kafka.topic_prefix, ['samples', 'partials', ...FORWARDED], topic);
-    const common = { path, access, logger, needs, keepsBacklog, maxBytes: config.storage.max_size } as const;
+    const common = { path, logger, needs, keepsBacklog, maxBytes: config.storage.max_size } as const;
     if (isGuest) return openEmbeddedLog({ ...common, housekeepingMs: Infinity });
     const log = await openEmbeddedLog({ ...common, onDiskFull });
     health?.watch(log, config.stream.kafka.topic_prefix);
@@ -108,7 +107,7 @@ export async function openLeases(config: TandemConfig, logger: Logger): Promise<
     const { openEmbeddedLeaseStore } = await import('@tandem/leases/embedded');
     const path = join(config.storage.path, 'log');
     requireWritable(path);
-    const leases = await openEmbeddedLeaseStore({ path, oldPath: join(config.storage.path, 'leases'), logger });
+    const leases = await openEmbeddedLeaseStore({ path, logger });
     if (config.stream.driver !== 'embedded') warnAboutNetworkFileSystem(path, logger);
     return leases;
   }

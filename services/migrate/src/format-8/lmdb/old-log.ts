@@ -1,5 +1,6 @@
-import type { LogRecord } from '../../record.ts';
-import { Cursor, decodeHeaders, HAS_KEY, HAS_VALUE } from '../files/record-codec.ts';
+import type { LogRecord } from '@tandem/log';
+import { Cursor, decodeHeaders, HAS_KEY, HAS_VALUE } from '@tandem/log/embedded/journal';
+
 import type { LmdbFile, Row, TableShape } from './lmdb-file.ts';
 import { lostTopics, type TopicRow } from './lost-topics.ts';
 

@@ -3,9 +3,9 @@ import { closeSync, fdatasyncSync, openSync, statfsSync, statSync, writeSync } f
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { LogError } from '@tandem/log';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { LogError } from '../../log-error.ts';
 import { DATA_FILE } from './copy.ts';
 import { LmdbFile } from './lmdb-file.ts';
 import { isPassed, OldLog, type OldPartition, type OldRecord } from './old-log.ts';

@@ -1,11 +1,9 @@
 import { mkdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 
+import { type Damage, LogBuilder, logContent } from '@tandem/log/embedded/journal';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import type { Damage } from '../files/damage.ts';
-import { LogBuilder } from '../journal/log-builder.ts';
-import { logContent } from '../journal/tables.ts';
 import { LmdbFile } from './lmdb-file.ts';
 import { OldLog, type OldPartition } from './old-log.ts';
 import { MIB, type Needs, type Omission, pacer, planOmission } from './room.ts';

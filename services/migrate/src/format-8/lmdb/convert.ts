@@ -13,10 +13,11 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 
+import { LogError } from '@tandem/log';
+import { listSegments, syncFolder, writeWhole } from '@tandem/log/embedded/journal';
+import { describeError } from '@tandem/runtime/errors';
 import type { Logger } from '@tandem/runtime/telemetry';
 
-import { LogError, messageOf } from '../../log-error.ts';
-import { listSegments, syncFolder, writeWhole } from '../files/folder.ts';
 import { copyLog, DAMAGED_FILE, DATA_FILE } from './copy.ts';
 import { LmdbFile } from './lmdb-file.ts';
 import { formatOf, OldLog } from './old-log.ts';
@@ -28,14 +29,14 @@ import { enterAlone, filesIn, TURNSTILE } from './turnstile.ts';
 /** Each attempt works in a folder of its own with this prefix. */
 const WORK = 'converting.';
 /** The finished copy waits here until its files are moved into the log's folder. */
-export const FINISHED = 'converted';
+const FINISHED = 'converted';
 const OLD_FILES = ['lock.mdb', 'changed', TURNSTILE];
 /** The errors of an attempt that another process has overtaken. */
 const OVERTAKEN = ['ENOENT', 'ENOTEMPTY', 'ESTALE'];
 const MAX_ATTEMPTS = 5;
 
 /**
- * Turns a folder of format 1 into a journal, and gives any other folder a signpost for old versions.
+ * Turns a folder of LMDB into a journal, with a signpost at which the releases that used LMDB refuse to start.
  *
  * The converting process copies the log into a work folder, and commits by renaming the signpost over `data.mdb`. If it
  * dies before that, the old log is untouched. If it dies later, the next process moves the copy into place. The
@@ -56,24 +57,13 @@ export async function convertLmdb(path: string, logger: Logger, needs?: Needs): 
       const { code = '' } = cause as NodeJS.ErrnoException;
       if (isFull(cause)) throw noRoomError(path);
       if (attempt < MAX_ATTEMPTS && OVERTAKEN.includes(code)) continue;
-      throw new LogError('unavailable', `cannot convert the log in "${path}": ${messageOf(cause)}`, { cause });
+      throw new LogError('unavailable', `cannot convert the log in "${path}": ${describeError(cause)}`, { cause });
     }
   }
 }
 
-/** Prepares a folder for a writer that may not convert. @throws {LogError} `misconfigured` if it has an older format */
-export async function expectConverted(path: string): Promise<void> {
-  if (!needsConversion(path)) return keepSignpost(path);
-  expectKnownFormat(path);
-  throw new LogError(
-    'misconfigured',
-    `cannot write to the log in "${path}": it has the format of an older version, and only a service converts it. ` +
-      'Start this version of Tandem first, or use the command of the older one',
-  );
-}
-
 /** Other processes may convert meanwhile, so the signs are read in the order in which they appear. */
-export function needsConversion(path: string): boolean {
+function needsConversion(path: string): boolean {
   const data = join(path, DATA_FILE);
   const hasFile = lstatSync(data, { throwIfNoEntry: false }) !== undefined;
   const format = hasFile ? formatIn(path) : 1;
@@ -92,11 +82,11 @@ async function keepSignpost(path: string): Promise<void> {
 }
 
 /** Returns the format that `data.mdb` names. */
-export function formatIn(path: string): number {
+function formatIn(path: string): number {
   return withOldFile(path, formatOf) ?? 1;
 }
 
-export function expectKnownFormat(path: string): void {
+function expectKnownFormat(path: string): void {
   const format = formatIn(path);
   if (format <= FORMAT) return;
   const problem = `"${join(path, DATA_FILE)}" has format ${format}, but this version supports only up to ${FORMAT}`;
@@ -121,7 +111,7 @@ async function convert(path: string, logger: Logger, needs: Needs | undefined): 
   }
 }
 
-export function isFull(error: unknown): boolean {
+function isFull(error: unknown): boolean {
   if (error instanceof LogError) return error.reason === 'full';
   return ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
@@ -176,7 +166,7 @@ async function replace(path: string, work: string, logger: Logger, needs: Needs 
 }
 
 /** Beside a journal, the file should be the signpost. */
-export function expectNoOldLog(path: string): void {
+function expectNoOldLog(path: string): void {
   if (withOldFile(path, (file) => new OldLog(file).topics.length === 0)) return;
   throw new LogError(
     'misconfigured',

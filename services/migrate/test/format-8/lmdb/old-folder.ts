@@ -2,11 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+import type { Log, LogRecord, TopicSettings } from '@tandem/log';
+import { type EmbeddedLog, needsConversion, openEmbeddedLog } from '@tandem/log/embedded';
 import type { ProcessIdentity } from '@tandem/runtime/lifecycle';
+import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { type Database, open, type RootDatabase } from 'lmdb';
 
-import { type EmbeddedLog, openEmbeddedLog } from '../../../src/embedded/index.ts';
-import type { Log, LogRecord, TopicSettings } from '../../../src/index.ts';
+import { convertLmdb } from '../../../src/format-8/lmdb/convert.ts';
 
 type Table = Database<Buffer, Buffer>;
 
@@ -103,7 +105,9 @@ export function printed(records: readonly LogRecord[]): string[] {
   );
 }
 
+/** Converts a folder as the migration does, and opens it. */
 export async function withLog<T>(path: string, use: (log: EmbeddedLog) => Promise<T>): Promise<T> {
+  if (needsConversion(path)) await convertLmdb(path, NO_LOGGER);
   const log = await openEmbeddedLog({ path, now: () => NOW_MS, housekeepingMs: Infinity });
   return use(log).finally(() => log.close());
 }

@@ -1,7 +1,6 @@
 // Records name their partition by an id, which only the list of topics explains. But the versions of format 1 gave out
 // ids in a fixed order, so the list follows from the history of the log, of which there are only a few possible ones.
-import { REPARTITIONED_TOPICS } from '../../repartition/layout.ts';
-import { type TopicId, TOPICS, type TopicSettings } from '../../topics.ts';
+import { REPARTITIONED_TOPICS, type TopicId, TOPICS, type TopicSettings } from '@tandem/log';
 
 export type TopicRow = Omit<TopicSettings, 'replicationFactor'> & { readonly firstId: number };
 

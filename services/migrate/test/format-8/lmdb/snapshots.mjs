@@ -26,5 +26,6 @@ for (const [module, names] of CHANGES) {
 }
 syncBuiltinESMExports();
 
-const { openEmbeddedLog } = await import('@tandem/log/embedded');
-await (await openEmbeddedLog({ path, housekeepingMs: Infinity })).close();
+const { NO_LOGGER } = await import('@tandem/runtime/telemetry');
+const { convertLmdb } = await import('../../../dist/format-8/lmdb/convert.js');
+await convertLmdb(path, NO_LOGGER);

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { LogError } from '../../log-error.ts';
-import type { LogRecord } from '../../record.ts';
+import { LogError, type LogRecord } from '@tandem/log';
+
 import type { OldLog, OldPartition, OldRecord } from './old-log.ts';
 
 /** Says which groups must have passed a topic's records before they may go early, and how long they are wanted. */

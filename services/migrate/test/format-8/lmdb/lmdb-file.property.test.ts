@@ -5,9 +5,9 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { memoryDir, Random, testRuns, testSeed } from '@tandem/testing';
 import * as fc from 'fast-check';
 
-import { LmdbFile, type TableShape } from '../../../src/embedded/lmdb/lmdb-file.ts';
-import { formatOf } from '../../../src/embedded/lmdb/old-log.ts';
-import { signpost } from '../../../src/embedded/lmdb/signpost.ts';
+import { LmdbFile, type TableShape } from '../../../src/format-8/lmdb/lmdb-file.ts';
+import { formatOf } from '../../../src/format-8/lmdb/old-log.ts';
+import { signpost } from '../../../src/format-8/lmdb/signpost.ts';
 import { openLmdb } from './old-folder.ts';
 
 const PAGE_BYTES = 4096;

@@ -2,12 +2,13 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, write
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { openEmbeddedLog } from '@tandem/log/embedded';
 import { thisProcess } from '@tandem/runtime/lifecycle';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 import { memoryDir, testRuns } from '@tandem/testing';
 import * as fc from 'fast-check';
 
-import { convertLmdb } from '../../../src/embedded/lmdb/convert.ts';
+import { convertLmdb } from '../../../src/format-8/lmdb/convert.ts';
 import {
   NOW_MS,
   openLmdb,
@@ -76,11 +77,18 @@ test('a folder of format 1 opens with its records, bounds, topics, offsets and s
   expect(await withLog(path, (log) => log.bounds(SAMPLES.name, 1))).toEqual({ start: 55, end: 56 });
 });
 
-test.each([
-  ['converted', (): string => oldFolder()],
-  ['new', (): string => join(dir.path, 'new')],
-])('an old version finds a newer format in a %s folder', async (_, folder) => {
-  const path = folder();
+test.each(['read', 'write'] as const)(
+  'the driver refuses to %s a folder that is not converted, and leaves it',
+  async (access) => {
+    const path = oldFolder();
+    const before = readdirSync(path);
+    await expect(openEmbeddedLog({ path, access })).rejects.toThrow('run "tandem migrate"');
+    expect(readdirSync(path)).toEqual(before);
+  },
+);
+
+test('an old version finds a newer format in a converted folder', async () => {
+  const path = oldFolder();
   await withLog(path, (log) => log.ping());
   const { root, table } = openLmdb(path);
   expect(table('meta').get(Buffer.from('format'))?.readUInt32BE(0)).toBe(2);

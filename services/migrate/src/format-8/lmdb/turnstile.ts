@@ -3,10 +3,9 @@ import { mkdirSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } f
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
+import { LogError } from '@tandem/log';
 import { hasEnded, isSameScope, type ProcessIdentity, thisProcess } from '@tandem/runtime/lifecycle';
 import type { Logger } from '@tandem/runtime/telemetry';
-
-import { LogError } from '../../log-error.ts';
 
 // The versions that used LMDB keep a file `flag.<process>` in this folder while they run, and write to it at each
 // commit. They neither open the data nor commit while there is another process' file `mark.<process>`.
@@ -22,11 +21,6 @@ interface Visitor {
   /** Whether it is known to run. A process in another container cannot be seen. */
   readonly isSeen: boolean;
   readonly modifiedMs: number;
-}
-
-/** Whether a process of an old version may be using the folder. */
-export function isInUse(path: string): boolean {
-  return visitors(path).length > 0;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
 
-import { READ_RETRY_MS, readAt, ReadFailed } from '../files/reads.ts';
+import { READ_RETRY_MS, readAt, ReadFailed } from '@tandem/log/embedded/journal';
 
 // The layout is that of LMDB's data version 2 on a 64-bit little-endian machine. Every page begins with:
 //   u64 its own number, u64 the transaction that wrote it, u16 unused, u16 kind, u16 bytes of node pointers, u16 free end

@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { openEmbeddedLog } from '@tandem/log/embedded';
+import { convertLmdb } from '../../../dist/format-8/lmdb/convert.js';
 
 const [volume, original] = process.argv.slice(2);
 const path = join(volume, 'log');
@@ -30,7 +31,8 @@ async function open(options) {
   const warnings = [];
   const logger = { debug() {}, info() {}, error() {}, warn: (_, message) => warnings.push(message) };
   try {
-    const log = await openEmbeddedLog({ path, needs, logger, housekeepingMs: Infinity, ...options });
+    await convertLmdb(path, logger, options?.needs ?? needs);
+    const log = await openEmbeddedLog({ path, needs, logger, housekeepingMs: Infinity });
     const bounds = await log.bounds('t.samples', 0);
     let records = 0;
     const request = { topic: 't.samples', partition: 0, from: bounds.start, until: bounds.end };
