@@ -1,7 +1,6 @@
 // Opens the log, and runs the checks that need it.
 import { within } from '@tandem/admin/deadline';
 import { embeddedDriverOf } from '@tandem/admin/log/embedded';
-import type { Finding } from '@tandem/api/common';
 import { formatBytes } from '@tandem/api/format';
 import { LogError } from '@tandem/log';
 import type { EmbeddedLog } from '@tandem/log/embedded';
