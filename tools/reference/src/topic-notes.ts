@@ -209,16 +209,10 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
     ],
   },
   layout: {
-    records: [record('', 'layout', '', 'The partitions and spread clusters, in JSON')],
+    records: [record('', 'layout', '', 'The format, the partitions and the spread clusters, in JSON')],
     remarks:
-      'It has the partition count set by `tandem topics grow`, the end offsets of earlier layouts and the list of ' +
-      'spread clusters, where `by` is `target` or absent for `series`. A new log starts with such a record, which has `isByCluster`. ' +
-      'Without that, series that lack a replica have the key tenant//partition. On Kafka it has `isLean`, and the topics of alerts, `instances`, `layout`, ' +
-      '`window-index`, `rule-sets` and the two of aggregates then have one partition each. ' +
-      'It also has `isLoopbackByDefault` there, without which a process that has no users needs a listen address. ' +
-      'A log that is created with over 8 partitions has `mergePartitions: 8` for `partials` and `rollups`. ' +
-      'After a change, the topics of samples, elections and rollups get the suffix `.v1`, ' +
-      '`.v2` and so on. Earlier topics are still read until their records expire. `tandem log restore` ' +
-      'repeats the last record, or writes one without a value, with the header `restored`.',
+      '[Stored formats](formats.md#the-layout) has its fields. After a change, the topics of samples, elections and ' +
+      'rollups get the suffix `.v1`, `.v2` and so on. Earlier topics are still read until their records expire. ' +
+      '`tandem log restore` repeats the last record, or writes one without a value, with the header `restored`.',
   },
 };

@@ -37,7 +37,7 @@ export function hasEmbeddedLog(path: string): boolean {
   );
 }
 
-/** A conversion leaves a file of this size, which only keeps the releases away that stored the log in it. */
+/** A conversion leaves a file of this size beside the journal, which only keeps the releases away that stored the log in it. */
 const SIGNPOST_BYTES = 16_384;
 
 function lmdbBytes(path: string): number | undefined {
@@ -47,9 +47,9 @@ function lmdbBytes(path: string): number | undefined {
 /** Whether a folder holds the log of the first releases, or a conversion of it that `tandem migrate` has to finish. */
 export function needsConversion(path: string): boolean {
   if (!existsSync(path)) return false;
-  const bytes = lmdbBytes(path) ?? SIGNPOST_BYTES;
-  if (bytes > SIGNPOST_BYTES || readdirSync(path).some((name) => name.startsWith('convert'))) return true;
-  return bytes < SIGNPOST_BYTES && listSegments(path).length === 0;
+  if (readdirSync(path).some((name) => name.startsWith('convert'))) return true;
+  const bytes = lmdbBytes(path);
+  return bytes !== undefined && (bytes > SIGNPOST_BYTES || listSegments(path).length === 0);
 }
 
 /** A data directory shared by all clients in this process that write, so that they batch their commits. */

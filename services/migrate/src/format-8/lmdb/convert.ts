@@ -50,7 +50,9 @@ export async function convertLmdb(path: string, logger: Logger, needs?: Needs): 
   for (let attempt = 1; ; attempt++) {
     try {
       if (needsConversion(path)) await convert(path, logger, needs);
-      else await keepSignpost(path);
+      else if (listSegments(path).length > 0) await keepSignpost(path);
+      // Earlier releases wrote the signpost before their journal. By itself, the driver takes it for an old log.
+      else rmSync(join(path, DATA_FILE), { force: true });
       return;
     } catch (cause) {
       if (cause instanceof LogError) throw cause;

@@ -9,6 +9,7 @@ import { memoryDir, testRuns } from '@tandem/testing';
 import * as fc from 'fast-check';
 
 import { convertLmdb } from '../../../src/format-8/lmdb/convert.ts';
+import { signpost } from '../../../src/format-8/lmdb/signpost.ts';
 import {
   NOW_MS,
   openLmdb,
@@ -86,6 +87,11 @@ test.each(['read', 'write'] as const)(
     expect(readdirSync(path)).toEqual(before);
   },
 );
+
+test('a folder that has only the signpost opens as a new log', async () => {
+  const path = oldFolder(signpost());
+  expect(await withLog(path, (log) => Promise.resolve(log.damage()))).toEqual([]);
+});
 
 test('an old version finds a newer format in a converted folder', async () => {
   const path = oldFolder();
