@@ -52,11 +52,13 @@ export class TandemCommand extends Command {
     const width = helpWidth();
     const description = this.description().replace(/^./u, (letter) => letter.toUpperCase());
     const footer = this.#isConfigured ? 'Configuration keys also work as flags: see "tandem help configuration".' : '';
+    const groups = this.#commandGroups(help);
+    const rows = formatRows(help, [...this.registeredArguments.map(operandRow), ...this.options.map(optionRow)]);
     const paragraphs = [
       formatExamples(this.#shownExamples()),
       help.boxWrap(`Usage: ${help.commandUsage(this)}\n${description}.`, width),
-      ...this.#commandGroups(help),
-      formatRows(help, [...this.registeredArguments.map(operandRow), ...this.options.map(optionRow)]),
+      // A long list of commands leaves no room on the screen for an empty line before the flags.
+      [groups.join('\n\n'), rows].filter((part) => part !== '').join(groups.length > 1 ? '\n' : '\n\n'),
       help.boxWrap([this.#note, footer].join('\n').trim(), width),
     ];
     return `${paragraphs.filter((paragraph) => paragraph !== '').join('\n\n')}\n`;

@@ -50,6 +50,7 @@ function scattered(prefix: string, name: string, partition: number, timestampMs:
       tenant: 'anonymous',
       protocol: '1.0',
       samples: 1,
+      downTargets: [],
       span,
       receivedAtMs: timestampMs,
     }),

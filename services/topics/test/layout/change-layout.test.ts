@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { type Claim, LogError, type OutgoingRecord, partitionOf, storeFirstLayout, topicSettings } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
-import { clusterOutput } from '@tandem/pairs/test/ha-log';
 import {
   agentKey,
   agentRecord,

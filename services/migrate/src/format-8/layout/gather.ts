@@ -4,7 +4,7 @@
 // `tandem topics renew` does: it lets dedup and forward finish the old layout, and starts the next one with copies.
 import { CommandExit } from '@tandem/admin/command-exit';
 import { labelsOfTenants } from '@tandem/dedup';
-import type { LogLayout, LogRecord, RepartitionedLog } from '@tandem/log';
+import { lastRecordBefore, type LogLayout, type LogRecord, type RepartitionedLog } from '@tandem/log';
 import { readClusters } from '@tandem/pairs';
 import { decodeSamplesHeaders, isBody, isUnpairedKey, singleClusterOf } from '@tandem/records';
 import { inflate, split } from '@tandem/remote-write';
@@ -24,8 +24,8 @@ export interface GatherOptions {
 }
 
 const STALL_MS = 180_000;
-/** A sender that dedup does not list has no long windows worth a move if it has been silent for longer. */
-const RECENT_MS = 3_600_000;
+/** A sender that dedup does not list is looked for in this much of the log's end, which is the rules' lookback. */
+const RECENT_MS = 300_000;
 
 /** Whether a sender without a replica label is known, or has samples that are recent or undelivered. */
 export async function hasScatteredSenders(context: MigrationContext): Promise<boolean> {
@@ -40,7 +40,9 @@ export async function hasScatteredSenders(context: MigrationContext): Promise<bo
       const positions = await Promise.all(
         groups.map(async (group) => (await log.committed(group, topic, partition)) ?? start),
       );
-      const recent = topic === nameOf('deduped') ? await log.offsetAt(topic, partition, Date.now() - RECENT_MS) : end;
+      const last =
+        topic === nameOf('deduped') ? await lastRecordBefore(log, { topic, partition, signal }, end, start) : undefined;
+      const recent = last === undefined ? end : await log.offsetAt(topic, partition, last.timestampMs - RECENT_MS);
       const from = Math.max(start, Math.min(recent, ...positions));
       for await (const { records } of log.read({ topic, partition, from, until: end, signal }))
         if (records.some((record) => isScattered(record, config))) return true;

@@ -33,9 +33,9 @@ function scattered(cluster: string | undefined): OutgoingRecord {
   return { topic: DEDUPED, partition: AWAY, key: unpairedKey('t', AWAY), value, headers };
 }
 
-async function logWith(record: OutgoingRecord, ageMs = 0): Promise<OldLog> {
+async function logWith(record: OutgoingRecord, now = Date.now): Promise<OldLog> {
   const forward = { targets: [{ name: 'store', aggregate: [], aggregate_interval: 30_000 }] };
-  const old = await oldLog({ forward }, () => Date.now() - ageMs);
+  const old = await oldLog({ forward }, now);
   await old.log.append([record]);
   return old;
 }
@@ -47,7 +47,8 @@ function run(old: OldLog, deliver: MigrateOptions['deliver'], stallMs = DAY_MS):
 
 function deliverTo(old: OldLog): MigrateOptions['deliver'] {
   return async (log) => {
-    await commitAll({ ...old, log }, 'tandem.forward.store', [{ topic: DEDUPED, partition: AWAY, position: 1 }]);
+    const { end: position } = await log.bounds(DEDUPED, AWAY);
+    await commitAll({ ...old, log }, 'tandem.forward.store', [{ topic: DEDUPED, partition: AWAY, position }]);
     return () => Promise.resolve();
   };
 }
@@ -75,7 +76,10 @@ test('series without a cluster stay where they are, and no store is needed', asy
 });
 
 test('a store that does not take its backlog, however old, ends the migration, and a later one succeeds', async () => {
-  const old = await logWith(scattered('edge'), DAY_MS);
+  let ageMs = DAY_MS;
+  const old = await logWith(scattered('edge'), () => Date.now() - ageMs);
+  ageMs = 0;
+  await old.log.append([scattered(undefined)]);
   await expect(run(old, deliverNothing, 50)).rejects.toThrow('it still waits for forward to store');
   expect([await readLayout(old.driver, 'tandem.layout'), await old.log.isSealed('tandem.samples')]).toEqual([
     undefined,
