@@ -7,6 +7,7 @@ import { OPERATIONS } from '@tandem/tandem';
 import { freePort, ROOT, runTandem, tempDir, type TempDir } from '@tandem/testing';
 
 import { unpack } from './fixtures.ts';
+import { NEWEST_COMMIT, type OldCommit } from './old-build.ts';
 
 const WHEN = '2024-01-01T12:00:20Z';
 
@@ -52,7 +53,7 @@ const LOOKING: Readonly<Record<string, string>> = {
 };
 /** It runs until it is interrupted, and opens the log as `nflog search` does. */
 const ENDLESS = /^nflog tail$/u;
-const WRITING = /^(?:up|ingest|dedup|rollup|forward|console|alerts|demo|topics .*|log repair|rejects retry)$/u;
+const WRITING = /^(?:up|ingest|dedup|rollup|forward|console|alerts|demo|migrate|topics .*|log repair|rejects retry)$/u;
 const WITHOUT_LOG =
   /^(?:check .*|compare|rules test|template render|partition-of|prometheus-config|hash-password|sink|completion|help configuration)$/u;
 
@@ -78,6 +79,11 @@ async function run(line: string): Promise<{ readonly code: number | null; readon
   const args = line.replace('STORE', store).trim().split(' ');
   const { exit, output } = await runTandem(args, { cwd: folder.path, env: { TMPDIR: join(folder.path, 'tmp') } });
   return { code: exit.code, output };
+}
+
+async function unpackMigrated(commit: OldCommit): Promise<void> {
+  unpack(commit, 'embedded', folder.path);
+  expect(await run('migrate')).toMatchObject({ code: 0 });
 }
 
 /** The times show a file that was made and removed again, or written with the same bytes. */
@@ -114,19 +120,30 @@ test('every command has a role, or is listed here as one that looks, writes or h
   expect(looking.sort()).toEqual(Object.keys(LOOKING).sort());
 });
 
-test('no command that looks changes a folder of the older format, and one that writes refuses it', async () => {
-  unpack('b42d96ef', 'embedded', folder.path);
-  const before = checksum();
+test('no command that looks changes the folder', async () => {
+  await unpackMigrated('b42d96ef');
   await expectToOnlyLook(Object.keys(LOOKING));
   expect(await run('ha list --storage.path=restored')).toEqual({ code: 0, output: expect.stringContaining('prod') });
-  for (const command of ['ha release prod', 'topics create']) {
-    expect(await run(command)).toEqual({ code: 1, output: expect.stringContaining('only a service converts it') });
-  }
-  expect(checksum()).toBe(before);
 });
 
-test('looking neither notes damage in a folder of this format, nor replaces what it lacks', async () => {
-  unpack('5a7df2f6', 'embedded', folder.path);
+test.each(['b42d96ef', NEWEST_COMMIT] as const)(
+  'commands back up a folder of %s, and otherwise name the migration and change nothing',
+  async (commit) => {
+    unpack(commit, 'embedded', folder.path);
+    await expectToOnlyLook(['log backup']);
+    const before = checksum();
+    for (const command of ['doctor', 'ha list', 'nflog search']) {
+      const refusal = { command, code: 1, output: expect.stringContaining('tandem migrate') };
+      expect({ command, ...(await run(command)) }).toEqual(refusal);
+    }
+    expect(checksum()).toBe(before);
+    for (const command of ['ha release prod', 'topics create', 'dedup'])
+      expect(await run(command)).toEqual({ code: 1, output: expect.stringContaining('tandem migrate') });
+  },
+);
+
+test('looking neither notes damage in a folder, nor replaces what it lacks', async () => {
+  await unpackMigrated('5a7df2f6');
   for (const name of ['data.mdb', 'head']) rmSync(join(folder.path, 'data', 'log', name));
   await expectToOnlyLook(['doctor', 'ha list', 'log verify', 'log backup']);
 });

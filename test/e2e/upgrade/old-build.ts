@@ -18,6 +18,8 @@ export const NEWEST_COMMIT: OldCommit = 'eb306fb6';
 const SINCE = {
   /** Long windows, subqueries, fills, retries of rejects and replays. */
   openWork: 'b42d96ef',
+  /** The embedded log is a journal that holds the leases too, and no longer a file of LMDB. */
+  journal: '5a7df2f6',
   /** `stream.encoding: compact`. */
   compact: '5a7df2f6',
   /** Alerting rules, forward's lanes and the audit. */

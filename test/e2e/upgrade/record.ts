@@ -92,6 +92,8 @@ async function record(driver: Driver, site: Site): Promise<void> {
   const options: SiteOptions = {
     commit,
     clock,
+    // In the releases, the first result of the audit waits for this window.
+    dedup: HAS_HELD_WORK ? { seam_window: '30s' } : {},
     groups: recordedGroups(commit),
     tenantRules: HAS_OWN_CLOCKS ? TENANT_RULES : undefined,
     servers: kafka && { brokers: kafka.brokers, redisUrl: `redis://127.0.0.1:${redis.port}` },

@@ -1,7 +1,17 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { launchTandem, runTandem, type TandemPeer, tempDir, until, type Webhook } from '@tandem/testing';
+import {
+  launch,
+  launchTandem,
+  runTandem,
+  TANDEM,
+  type TandemPeer,
+  tempDir,
+  until,
+  type Webhook,
+  withoutTestVariables,
+} from '@tandem/testing';
 
 import { runAllSteps } from '../../harness/stage/cleanup.ts';
 import { metric } from '../../harness/stage/tandem-api.ts';
@@ -30,6 +40,8 @@ export interface SiteOptions {
   readonly partitions?: number;
   /** How long a silent cluster holds the watermark back. The default outlasts every scenario. */
   readonly patience?: string | undefined;
+  /** Further keys of `dedup`. */
+  readonly dedup?: object;
   /** Write URLs by target name. */
   readonly targets: Readonly<Record<string, string>>;
   /** The names that the configuration gives to some of the targets instead. */
@@ -69,8 +81,7 @@ function tandemConfig(options: SiteOptions): string {
       watermark_patience: options.patience ?? '10m',
       failover_timeout: '5m',
       handover: false,
-      // The first result of the audit waits for this window.
-      ...(hasHeldWork && { seam_window: '30s' }),
+      ...options.dedup,
       ...(has(commit, 'operatedPair') && { overrides: [{ tenant: OPERATED, labels: 'prometheus-operator' }] }),
     },
     rollup: {
@@ -137,6 +148,18 @@ export class Site {
     const { exit, output } = await runTandem(command.split(' '), { script, cwd: this.dir, env });
     if (exit.code !== 0) throw new Error(`cannot run tandem ${command}: ${output}`);
     return output;
+  }
+
+  /** Kills a command with SIGKILL as soon as it prints a line that matches. */
+  async killAt(command: string, pattern: RegExp): Promise<void> {
+    const env = { ...withoutTestVariables(), ...this.#clock.env };
+    const args = [TANDEM, ...command.split(' ')];
+    const running = this.own(await launch({ name: command, command: process.execPath, args, cwd: this.dir, env }));
+    running.output.onLine((line) => {
+      if (pattern.test(line)) running.signal('SIGKILL');
+    });
+    await running.exited;
+    if (!pattern.test(running.output.text)) throw new Error(`cannot kill tandem ${command}: ${running.output.text}`);
   }
 
   /** Fires the alert `Notified`, and the alert `Silenced` under a silence. */

@@ -1,3 +1,4 @@
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -31,12 +32,13 @@ import { readTopic } from '../../harness/stage/topics.ts';
 import { addedGroup, incompleteUntil } from './changes.ts';
 import { oldSurface, type Recording, unpack } from './fixtures.ts';
 import { auditOf, HeldWork, recordedGroups, ruleAlerts, THROTTLED } from './held-work.ts';
-import { has, type OldCommit } from './old-build.ts';
+import { has, OLD_COMMITS, type OldCommit } from './old-build.ts';
 import { FAULTY_CLUSTERS, OpenWork, scrapesIn, SLOW_EVERY, SUBQUERY_STEPS } from './open-work.ts';
+import { OPERATED_LABELS, OperatedPair, PINNED } from './operated-pair.ts';
 import { aggregatesIn, RuledTenant } from './own-clocks.ts';
 import { faketime, type PastClock, pastClock } from './past-clock.ts';
 import { CLUSTERS, rollupsIn, Scrapes, WATERMARK_DELAY_MS } from './scrapes.ts';
-import { RULED, Site, untilFlushed } from './site.ts';
+import { OPERATED, RULED, Site, untilFlushed } from './site.ts';
 
 const LOGS = [
   { driver: 'embedded', title: 'a data folder', suite: await requires(faketime) },
@@ -96,6 +98,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
     const reduced = new Recorder();
     const hasOwnClocks = has(commit, 'ownClocks');
     const hasChanges = has(commit, 'changes');
+    const hasOperatedPair = has(commit, 'operatedPair');
     const rawTargets = { store, down, rejecting, ...(hasHeldWork && { throttling }) };
     const targets = { ...rawTargets, ...(hasOwnClocks && { reduced }) };
     const reports: Record<string, unknown> = {};
@@ -125,25 +128,31 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       const groups = recordedGroups(commit) + (hasChanges ? addedGroup(2) : '');
       await site.configure({ commit, clock, servers, targets: urls, webhook, groups, tenantRules });
 
+      // Services refuse Kafka until the command has migrated it. `tandem up` migrates a data folder by itself, and then
+      // adds to its history at once, so the commands read a migrated copy.
+      const migrated = servers ? '' : ' --storage.path=copy';
+      if (servers) await expect(site.launch('up')).rejects.toThrow('tandem migrate');
+      else await cp(join(site.dir, 'data'), join(site.dir, 'copy'), { recursive: true });
+      // The releases take turns with the steps. `interrupted.e2e.ts` has every write.
+      if (servers) await site.killAt('migrate', new RegExp(`^step ${OLD_COMMITS.indexOf(commit) + 2} of`, 'mu'));
+      await site.run(`migrate${migrated}`);
       await settleAll(
         Object.keys(old.reports).map(async (command) => {
-          reports[command] = JSON.parse(await site.run(command));
+          reports[command] = JSON.parse(await site.run(command + migrated));
         }),
       );
-      leases = site.own(
-        servers
-          ? openRedisLeaseStore({ url: servers.redisUrl, keyPrefix: 'tandem.', timeoutMs: 30_000 })
-          : await openEmbeddedLeaseStore({
-              path: join(site.dir, 'data/log'),
-              oldPath: join(site.dir, 'data/leases'),
-              now: clock.now,
-            }),
-      );
-      oldLeases = await leases.list();
+      const openLeases = async (folder: string): Promise<LeaseStore> =>
+        site.own(
+          servers
+            ? openRedisLeaseStore({ url: servers.redisUrl, keyPrefix: 'tandem.', timeoutMs: 30_000 })
+            : await openEmbeddedLeaseStore({ path: join(site.dir, folder, 'log'), now: clock.now }),
+        );
+      oldLeases = await (await openLeases('copy')).list();
 
       ({ url } = await site.launch('up'));
       // Today's audit adds to the results after a minute.
       if (hasHeldWork) audit = await auditOf(url);
+      leases = await openLeases('data');
       log = site.own(
         servers
           ? await openKafkaLog({ brokers: servers.brokers, clientId: 'audit' })
@@ -155,6 +164,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
         ...(old.faults ? [new OpenWork(old.faults)] : []),
         ...(hasHeldWork ? [new HeldWork(old.scrapes)] : []),
         ...(old.ownClocks ? [new RuledTenant()] : []),
+        ...(hasOperatedPair ? [new OperatedPair()] : []),
       ];
       scrapes = new Scrapes(old.firstScrapeMs, { count: old.scrapes, others, now: clock.now });
       pastUpgradeMs = scrapes.newestMs + 3000;
@@ -205,11 +215,14 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
         ...(hasOwnClocks ? [{ cluster: `${RULED}/${RULED}`, replica: 'a', epoch: 1 }] : []),
         ...(hasHeldWork ? [{ cluster: `${THROTTLED}/${THROTTLED}`, replica: 'a', epoch: 1 }] : []),
       ];
-      expect(oldLeases).toMatchObject(elected);
+      // The pair with the Operator's labels gets another name, and so a new lease.
+      const isKept = ({ cluster }: { readonly cluster: string }): boolean => !cluster.startsWith(`${OPERATED}/`);
+      // The first two releases kept embedded leases in a folder of their own, which nobody reads. Dedup writes them again.
+      if (driver === 'kafka' || has(commit, 'journal')) expect(oldLeases.filter(isKept)).toMatchObject(elected);
+      const oldOwners = new Set(oldLeases.map(({ owner }) => owner));
       await untilPasses('the leases to change owner', async () => {
-        expect((await leases.list()).filter(({ owner }, index) => owner !== oldLeases[index]?.owner)).toMatchObject(
-          elected,
-        );
+        const taken = (await leases.list()).filter(({ owner }) => !oldOwners.has(owner));
+        expect(taken.filter(isKept)).toMatchObject(elected);
       });
     });
 
@@ -348,6 +361,22 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       test('the long windows keep their size', async () => {
         expect(old.windows?.windowBytes).toBeGreaterThan(0);
         expect(await metric(url, 'tandem_rollup_long_window_stored_bytes')).toBe(old.windows?.windowBytes);
+      });
+    }
+
+    if (hasOperatedPair) {
+      test('a pair with the Operator’s labels keeps its pin under its new name, without a gap or a double', async () => {
+        const { cluster, prometheus } = OPERATED_LABELS;
+        const numbers = Array.from({ length: scrapes.count }, (_, number) => number);
+        await until(() => scrapesIn(down, cluster, 'fast').at(-1) === numbers.at(-1), { what: 'the newest scrape' });
+        expect(scrapesIn(down, cluster, 'fast')).toEqual(numbers);
+        const latenessMs = rollupsIn(store, cluster).map(({ timestampMs }) => (timestampMs - old.firstScrapeMs) % 1000);
+        expect(new Set(latenessMs)).toEqual(new Set([PINNED.laterMs]));
+        expect(await clusterStatus(url, `${cluster}//${prometheus}`)).toMatchObject({
+          epoch: 2,
+          elected: { replica: PINNED.replica, pinned: true },
+        });
+        expect(await clusterStatus(url, prometheus)).toBeUndefined();
       });
     }
 

@@ -1,0 +1,5 @@
+import { describeStoredData } from './stored-data.ts';
+import { describeStoredPartitions } from './stored-partitions.ts';
+
+describeStoredData('eb306fb6');
+describeStoredPartitions('eb306fb6');
