@@ -41,13 +41,13 @@ function lastReadMs(own: PointList): number {
 }
 
 /**
- * Checks whether a counter's readings on two replicas rise together, from two intervals before one's scrape until an
- * interval after the other's. Both must have it from the start of that time, unless the first no longer has it at all.
+ * Checks whether a series goes on from one replica's scrape to another's, unless the first no longer has it. Both must
+ * have had it before. A counter's readings must rise together, from two intervals before until one after.
  */
-export function risesTogether({ sent, isCounter }: Copies, from: Point, to: Point, intervalMs: number): boolean {
+export function goesOn({ sent, isCounter }: Copies, from: Point, to: Point, intervalMs: number): boolean {
   const fromMs = from.timeMs - 2 * intervalMs;
   const old = sent[from.replica]?.all() ?? [];
-  if (!isCounter || old.every(({ timeMs }) => timeMs < fromMs)) return true;
+  if (old.every(({ timeMs }) => timeMs < fromMs)) return true;
   const copies = [old, sent[to.replica]?.all() ?? []].map((own) =>
     own.filter(({ timeMs }) => timeMs >= fromMs && timeMs <= to.timeMs + intervalMs),
   );
@@ -55,5 +55,5 @@ export function risesTogether({ sent, isCounter }: Copies, from: Point, to: Poin
     own.some(({ timeMs }) => timeMs <= from.timeMs - intervalMs / 2) && own.some(({ timeMs }) => timeMs >= untilMs);
   const readings = copies.flat().sort((a, b) => a.timeMs - b.timeMs);
   const rises = readings.every(({ value }, at) => value >= (readings[at - 1]?.value ?? 0));
-  return rises && spans(copies[0] ?? [], from.timeMs) && spans(copies[1] ?? [], to.timeMs);
+  return (rises || !isCounter) && spans(copies[0] ?? [], from.timeMs) && spans(copies[1] ?? [], to.timeMs);
 }

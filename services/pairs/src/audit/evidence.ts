@@ -30,13 +30,15 @@ export interface Fault {
 export interface GroupFacts {
   /** Whether the replicas scrape different things under these labels. */
   readonly differs: boolean;
-  /** Whether each of the counters would go on rising if the output went from one replica's scrape to another's. */
+  /** Whether each of them would go on, and each counter rise, if the output went from one replica's scrape to another's. */
   continues(from: Point, to: Point, intervalMs: number): boolean;
 }
 
 /** What a sweep knows of the whole stream. */
 export interface Terms {
   readonly replicas: Replicas;
+  /** Whether the stream is a shard, which may have nothing but targets of a standby. */
+  readonly isShard: boolean;
   /** The log time up to which dedup has processed the input. */
   readonly decidedMs: number;
   /** Only samples that arrived in this range of log time can prove a fault. */

@@ -54,6 +54,8 @@ function faultOfFill(before: Point, after: Point, isApart: () => boolean, eviden
   const isChange = !before.isStale && before.replica >= 0 && before.replica !== after.replica && stepMs <= BREAK_MS;
   if (!isFill || !isChange || !isUsable(after, evidence)) return undefined;
   if (shortestMs < Infinity && stepMs < ((1 - JITTER) * shortestMs) / 2) return 'double';
+  // The counters of a newly elected replica take over in any case, as they do behind a plain tracker.
+  if ((replicas.winnerAt(after.atMs)?.replica ?? after.replica) === after.replica) return undefined;
   if (group.differs && isApart()) return 'spliced';
   const own = sent[after.replica]?.filter(({ isStale }) => !isStale) ?? [];
   const wasCounting = own.some(({ timeMs }) => timeMs <= before.timeMs);

@@ -50,7 +50,7 @@ function lostOfElected({ before, after }: Stretch, evidence: Evidence): Point | 
 
 /**
  * Finds a standby's sample in the hole that the elected replica left when it was replaced, or fell silent for good.
- * Both must have scraped steadily until then, and every counter of the target must go on from one to the other.
+ * Both must have scraped steadily until then, and every series of the target must go on from one to the other.
  */
 function lostAtFailover({ before, after }: Stretch, evidence: Evidence): Point | undefined {
   const { sent, replicas, decidedMs, intervalMs, group } = evidence;
@@ -103,7 +103,9 @@ export function judgeAbsence(hasLasted: boolean, evidence: Evidence): Fault | un
   const due = evidence.sent.map((own) =>
     own.slice(2).filter((point) => point.atMs <= dueMs && !point.isStale && isUsable(point, evidence)),
   );
-  if (!hasLasted && due.filter((own) => own.length > 0).length < 2) return undefined;
-  const proof = due.flat().find((point) => !evidence.replicas.hasOutput || isOfElected(point, evidence));
+  const isOfSeveral = due.filter((own) => own.length > 0).length > 1;
+  if (!hasLasted && !isOfSeveral) return undefined;
+  const isAllLost = !evidence.replicas.hasOutput && (isOfSeveral || !evidence.isShard);
+  const proof = due.flat().find((point) => isAllLost || isOfElected(point, evidence));
   return proof && { kind: 'missing', fromMs: null, toMs: null, proof };
 }

@@ -1,5 +1,5 @@
 import type { AuditedSeries } from './audited-series.ts';
-import { compareCopies, risesTogether } from './copies.ts';
+import { compareCopies, goesOn } from './copies.ts';
 import { type Fault, type GroupFacts, HELD_MS, patienceMs, type Terms } from './evidence.ts';
 import type { Point } from './point-list.ts';
 
@@ -42,7 +42,7 @@ export class SeriesGroup implements GroupFacts {
 
   continues(from: Point, to: Point, intervalMs: number): boolean {
     return this.#continues.getOrInsertComputed(`${from.replica} ${from.timeMs} ${to.replica} ${to.timeMs}`, () =>
-      this.series.values().every((series) => risesTogether(series, from, to, intervalMs)),
+      this.series.values().every((series) => goesOn(series, from, to, intervalMs)),
     );
   }
 

@@ -122,7 +122,7 @@ export class StreamAudit {
   /** No series of a group forgets anything before all have been judged, because each is evidence for the others. */
   sweep(decidedMs: number, isLast: boolean): void {
     const { fromMs, toMs } = this.#options;
-    const terms: Terms = { decidedMs, fromMs, toMs, replicas: this.#replicas };
+    const terms: Terms = { decidedMs, fromMs, toMs, replicas: this.#replicas, isShard: this.shard !== null };
     this.points = 0;
     this.lost = 0;
     for (const [key, group] of this.#groups) {

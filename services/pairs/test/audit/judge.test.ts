@@ -86,6 +86,11 @@ test.each<[string, readonly Sent[]]>([
   expect(await audited([...sent, ...STEADY])).toEqual([]);
 });
 
+test('a shard that has only a standby’s series needs no output', async () => {
+  const log = await (await new PairLog({ shards: 4 }).create(4)).write(without(LOAD, 'a', 0), onlyA);
+  expect(await log.audit()).toMatchObject({ series: 1, faults: [] });
+});
+
 describe('the hole of a failover', () => {
   const killed = without(API, 'a', 600);
 
@@ -113,6 +118,10 @@ describe('the hole of a failover', () => {
     [
       'a counter of the target would fall',
       changed(killed, 'work_total', ({ at, replica }) => at + (replica === 'a' ? 25 : 0)),
+    ],
+    [
+      'the standby lacks a series of the target',
+      killed.filter(({ name, replica }) => name !== 'load' || replica === 'a'),
     ],
     ['the target differs by replica', without(selfScrape(), 'a', 600)],
     ['the series has uneven timestamps', without(UNEVEN, 'a', 600)],
