@@ -4,15 +4,12 @@ import { sumIn } from '@tandem/system-tests/harness/stage/tandem-api';
 export interface DedupCounts {
   rereadBytes?: number;
   elections?: number;
-  /** The highest reading. */
-  heldSamples?: number;
 }
 
 const COUNTERS = [
   ['rereadBytes', 'tandem_dedup_reread_bytes_total'],
   ['elections', 'tandem_ha_tracker_elected_replica_changes_total'],
 ] as const;
-const HELD_SAMPLES = 'tandem_dedup_merge_held_samples';
 
 /** Follows dedup's metrics across restarts. */
 export class DedupTally {
@@ -29,8 +26,6 @@ export class DedupTally {
       this.#highest.set(key, value);
       this.#counts[count] = (this.#counts[count] ?? 0) + value - before;
     }
-    if (page.includes(HELD_SAMPLES))
-      this.#counts.heldSamples = Math.max(this.#counts.heldSamples ?? 0, sumIn(page, HELD_SAMPLES));
   }
 
   /** Returns the counts since the last call. */

@@ -42,7 +42,6 @@ const COSTS: Columns = {
   'CPU ÷': (row, healthy) => divided(row.cores, healthy?.cores, 2),
   'busiest 15 s ÷': (row, healthy) => divided(row.peakCores, healthy?.peakCores, 2),
   'MiB read again': (row) => divided(row.rereadBytes, MIB, 1),
-  'samples held': (row) => row.heldSamples?.toLocaleString('en') ?? ABSENT,
   elections: (row) => String(row.elections ?? ABSENT),
   deaths: (row) => String(row.deaths),
 };

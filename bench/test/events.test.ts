@@ -142,8 +142,8 @@ describe('the senders of the events benchmark', () => {
 });
 
 function metricsPage(value: number): string {
-  const names = ['tandem_dedup_reread_bytes_total', 'tandem_dedup_merge_held_samples'];
-  return names.map((name) => `${name}{part="a"} ${value}\n${name}{part="b"} 1\n`).join('');
+  const name = 'tandem_dedup_reread_bytes_total';
+  return `${name}{part="a"} ${value}\n${name}{part="b"} 1\n`;
 }
 
 describe('the events benchmark', () => {
@@ -159,7 +159,7 @@ describe('the events benchmark', () => {
     tally.take();
     tally.add(1, metricsPage(130));
     tally.add(2, metricsPage(9));
-    expect(tally.take()).toEqual({ rereadBytes: 40, heldSamples: 131 });
+    expect(tally.take()).toEqual({ rereadBytes: 40 });
   });
 
   it('leaves the time in which a program was away, or waited for another, out of its mean CPU', () => {

@@ -121,10 +121,7 @@ export interface ReplicaLedger {
 export interface Seam {
   readonly epoch: number;
   readonly caughtUp: number;
-  readonly held: number;
   readonly markers: number;
-  /** 0 if no series crossed the seam. */
-  readonly widestSeamMs: number;
 }
 
 export interface PairCommand {

@@ -16,7 +16,7 @@ export async function clusterLedger(reader: RecordReader, topics: HaTopics, quer
 }
 
 const HEAD = ['REPLICA', 'RECORDS', 'SAMPLES', 'EMITTED', 'CAUGHT-UP', 'FILLED', 'MARKERS', 'DROPPED'];
-const SWITCH_HEAD = ['EPOCH', 'TIME', 'FROM', 'TO', 'REASON', 'FILLED-IN', 'HELD', 'MARKERS', 'WIDEST-GAP'];
+const SWITCH_HEAD = ['EPOCH', 'TIME', 'FROM', 'TO', 'REASON', 'FILLED-IN', 'MARKERS'];
 
 function ledgerText({ name, fromMs, untilMs, by, rows, total, switches }: ClusterLedger): string {
   const fields = formatFields([
@@ -42,11 +42,10 @@ function rowCells(row: TallyRow): readonly string[] {
   return [replica ?? NOTHING, ...counts, drops.length === 0 ? NOTHING : drops.join(', ')];
 }
 
-function switchCells({ election, caughtUp, held, markers, widestSeamMs }: LedgerSwitch): readonly string[] {
+function switchCells({ election, caughtUp, markers }: LedgerSwitch): readonly string[] {
   const { epoch, electedAtMs, previousReplica, replica, reason } = election;
-  const widest = widestSeamMs === 0 ? NOTHING : formatSpan(widestSeamMs);
-  const counts = [caughtUp, held, markers].map(String);
-  return [String(epoch), formatTime(electedAtMs), previousReplica ?? NOTHING, replica, reason, ...counts, widest];
+  const counts = [caughtUp, markers].map(String);
+  return [String(epoch), formatTime(electedAtMs), previousReplica ?? NOTHING, replica, reason, ...counts];
 }
 
 function ledgerJson({ name, fromMs, untilMs, by, rows, switches }: ClusterLedger): object {
@@ -67,16 +66,14 @@ function ledgerJson({ name, fromMs, untilMs, by, rows, switches }: ClusterLedger
       stale_markers: row.markers,
       dropped: Object.fromEntries(sortedReasons(row.dropped)),
     })),
-    switches: switches.map(({ election, caughtUp, held, markers, widestSeamMs }) => ({
+    switches: switches.map(({ election, caughtUp, markers }) => ({
       epoch: election.epoch,
       time: rfc3339(election.electedAtMs),
       from: election.previousReplica,
       to: election.replica,
       reason: election.reason,
       caught_up: caughtUp,
-      held,
       stale_markers: markers,
-      widest_seam_seconds: widestSeamMs === 0 ? null : widestSeamMs / 1000,
     })),
   };
 }

@@ -28,12 +28,8 @@ export interface LedgerSwitch {
   readonly election: Election;
   /** The new replica's samples that closed the gap, before the election or after it. */
   readonly caughtUp: number;
-  /** Counter samples held back because they were below the previous value. */
-  readonly held: number;
   /** Stale markers of series that the new replica does not have. */
   readonly markers: number;
-  /** The widest gap between two samples of a series at the seam, in ms, or 0. */
-  readonly widestSeamMs: number;
 }
 
 export interface LedgerQuery extends ClusterQuery {
@@ -97,9 +93,7 @@ export function switchesOf(elections: readonly Election[], rows: readonly TallyR
     return {
       election,
       caughtUp: sumBy(seamRows, ({ caughtUp, filled }) => caughtUp + filled),
-      held: sumBy(seamRows, ({ held }) => held),
       markers: sumBy(seamRows, ({ markers }) => markers),
-      widestSeamMs: Math.max(0, ...seamRows.map(({ widestSeamMs }) => widestSeamMs)),
     };
   });
 }

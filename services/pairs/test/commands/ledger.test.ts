@@ -86,7 +86,7 @@ describe('tandem ha ledger', () => {
     const elected = { epoch: 2, replica: 'b', previousReplica: 'a', previousReceivedAtMs: T0, reason: 'failover' };
     const { ledger, table } = await ledgerOf([
       electionOutput({ ...elected, electedAtMs: T0 + MINUTE }),
-      written({ replica: 'b', epoch: 2, emitted: 6, caughtUp: 5, markers: 1, held: 2, widestSeamMs: 22_500 }, 100),
+      written({ replica: 'b', epoch: 2, emitted: 6, caughtUp: 5, markers: 1 }, 100),
     ]);
     expect(ledger.switches).toEqual([
       {
@@ -96,25 +96,22 @@ describe('tandem ha ledger', () => {
         to: 'b',
         reason: 'failover',
         caught_up: 5,
-        held: 2,
         stale_markers: 1,
-        widest_seam_seconds: 22.5,
       },
     ]);
-    expect(table.text).toContain('22.5s');
   });
 
   test('counts for a failover what the standby supplied before it was elected', async () => {
     const silent = { epoch: 2, replica: 'b', previousReplica: 'a', previousReceivedAtMs: T0 + 110_000 };
     const { ledger } = await ledgerOf([
       electionOutput({ ...silent, reason: 'failover', electedAtMs: T0 + 140_000 }),
-      written({ replica: 'b', filled: 100, widestSeamMs: 90_000 }, 100),
-      written({ replica: 'b', minuteMs: T0 + MINUTE, filled: 4, held: 2, widestSeamMs: 16_000 }, 200),
+      written({ replica: 'b', filled: 100 }, 100),
+      written({ replica: 'b', minuteMs: T0 + MINUTE, filled: 4 }, 200),
       written({ replica: 'b', minuteMs: T0 + 2 * MINUTE, filled: 3 }, 300),
       written({ replica: 'b', minuteMs: T0 + 2 * MINUTE, epoch: 1, markers: 1 }, 300),
       written({ replica: 'a', minuteMs: T0 + 2 * MINUTE, filled: 100 }, 300),
     ]);
-    expect(ledger.switches).toMatchObject([{ caught_up: 7, held: 2, stale_markers: 1, widest_seam_seconds: 16 }]);
+    expect(ledger.switches).toMatchObject([{ caught_up: 7, stale_markers: 1 }]);
   });
 
   test('reports an empty range', async () => {

@@ -126,12 +126,7 @@ function reasonOf({ reason, detail, atMs, previousHeardAtMs }: PairElection): st
 }
 
 function AtSeam({ seam, election }: { readonly seam: Seam; readonly election: PairElection }): JSX.Element {
-  const { caughtUp, held, markers, widestSeamMs } = seam;
-  const details = [
-    held > 0 && `${plural(held, 'counter sample')} dropped to avoid a false reset`,
-    markers > 0 && `${plural(markers, 'series', 'series')} ended, which the new replica lacks`,
-    widestSeamMs > 0 && `widest gap in a series: ${formatSeconds(widestSeamMs / 1000)}`,
-  ];
+  const { caughtUp, markers } = seam;
   const trace = (): void => {
     setQuery({ time: new Date(election.previousHeardAtMs ?? election.atMs).toISOString() });
     document.getElementById(SERIES_FIELD)?.focus();
@@ -140,7 +135,9 @@ function AtSeam({ seam, election }: { readonly seam: Seam; readonly election: Pa
     <div class="pair-seam">
       <div class="pair-event">
         <span>{caughtUp === 0 ? 'Nothing' : plural(caughtUp, 'sample')} filled in</span>
-        <small class="muted">{details.filter(Boolean).join('; ')}</small>
+        {markers > 0 && (
+          <small class="muted">{plural(markers, 'series', 'series')} ended, which the new replica lacks</small>
+        )}
       </div>
       <button type="button" aria-label={`Trace a sample at epoch ${election.epoch}`} onClick={trace}>
         Trace
