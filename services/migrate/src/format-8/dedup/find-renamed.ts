@@ -8,7 +8,7 @@ import { decode, decompress, hasSiteInName, recognisesOperator, type TenantLabel
 
 import type { MigrationContext } from '../../step/step.ts';
 
-/** What the last `up` samples of an old name show. */
+/** What the last `up` samples of an old name show, or its other samples if it has no `up`. */
 export interface Renaming {
   /** The replicas that have sent them, by the name that they have today. */
   readonly replicasByName: Map<string, Set<string>>;
@@ -33,19 +33,23 @@ export async function findRenamed(context: MigrationContext, aroundMs: number): 
   const topic = context.topic('samples');
   const labelsOf = labelsOfTenants(config.dedup);
   const found: Renamings = { pairs: new Map(), agents: new Map() };
+  const withoutUp: Renamings = { pairs: new Map(), agents: new Map() };
   const decoded = new Map<string, number>();
   const look = (record: LogRecord): void => {
     const result = decodeSamplesHeaders(record.headers);
-    if (!result.ok || (result.headers.upSamples ?? 0) === 0) return;
+    if (!result.ok) return;
     const { headers } = result;
+    const hasUp = (headers.upSamples ?? 0) > 0;
+    if (!hasUp && headers.pair === undefined) return;
     const names = labelsOf(headers.tenant);
     if (!hasSiteInName(names) && (headers.pair !== undefined || !recognisesOperator(names))) return;
-    const sender = JSON.stringify([Buffer.from(record.key ?? []).toString(), headers.pair?.replica]);
+    const sender = JSON.stringify([Buffer.from(record.key ?? []).toString(), headers.pair?.replica, hasUp]);
     const count = decoded.get(sender) ?? 0;
     if (count >= MAX_REQUESTS) return;
     decoded.set(sender, count + 1);
-    for (const labels of upSeriesIn(record, headers, config.ingest.max_decoded_size))
-      note(found, headers, labels, names);
+    const series = seriesIn(record, headers, config.ingest.max_decoded_size);
+    const telling = hasUp ? series.filter((labels) => valueOf(labels, '__name__') === 'up') : ofCommonestName(series);
+    for (const labels of telling) note(hasUp ? found : withoutUp, headers, labels, names);
   };
   for (let partition = 0; partition < (await log.partitions(topic)); partition++) {
     const from = await log.offsetAt(topic, partition, Math.max(0, aroundMs - REACH_MS));
@@ -53,18 +57,21 @@ export async function findRenamed(context: MigrationContext, aroundMs: number): 
     for await (const { records } of log.read({ topic, partition, from, until, signal })) records.forEach(look);
     signal.throwIfAborted();
   }
+  for (const [clusterId, renaming] of withoutUp.pairs) found.pairs.getOrInsert(clusterId, renaming);
   return found;
 }
 
-function upSeriesIn(
-  { value }: LogRecord,
-  { protocol }: SamplesHeaders,
-  maxBytes: number,
-): readonly (readonly Label[])[] {
+function seriesIn({ value }: LogRecord, { protocol }: SamplesHeaders, maxBytes: number): readonly (readonly Label[])[] {
   const body = decompress(value ?? new Uint8Array(), maxBytes);
   const request = body.ok ? decode(protocol === '1.0' ? 'v1' : 'v2', body.data) : body;
   if (!request.ok) return [];
-  return request.series.map(({ labels }) => labels).filter((labels) => valueOf(labels, '__name__') === 'up');
+  return request.series.map(({ labels }) => labels);
+}
+
+/** Without an `up`, the pair's own name is taken to be the one that most series have. Exporters may add others. */
+function ofCommonestName(series: readonly (readonly Label[])[]): readonly (readonly Label[])[] {
+  const byName = Map.groupBy(series, (labels) => operatorName(partsOfSeries(labels)));
+  return byName.values().reduce((most, some) => (some.length > most.length ? some : most), []);
 }
 
 function note(found: Renamings, { tenant, pair }: SamplesHeaders, labels: readonly Label[], names: TenantLabels): void {

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { dedupSection } from '@tandem/dedup/config';
 import { type OutgoingRecord, partitionOf } from '@tandem/log';
 import { agentOutput, clusterOutput, T0 } from '@tandem/pairs/test/ha-log';
-import { clusterKey, clusterRecord, commandRecord, encodeSamplesHeaders, isCommand } from '@tandem/records';
+import { clusterKey, clusterRecord, commandRecord, encodeSamplesHeaders, HEADER, isCommand } from '@tandem/records';
 import { encodeCompressed } from '@tandem/remote-write';
 
 import { operatorNamesStep } from '../../../src/format-8/dedup/operator-names.ts';
@@ -26,6 +26,19 @@ function request(labels: Readonly<Record<string, string>>, pair?: readonly [stri
 
 const ofPod = (site: string, pod: string): OutgoingRecord =>
   request({ ...(site !== '' && { cluster: site }), prometheus: RESOURCE }, [RESOURCE, pod]);
+
+/** A request of the pinned replica without `up`, with one series for each value of `cluster`. */
+function withoutUp(...sites: readonly string[]): OutgoingRecord {
+  const series = sites.map((cluster, id) => ({
+    labels: Object.entries({ __name__: `x${id}`, cluster, prometheus: RESOURCE }).map(([name, value]) => ({
+      name,
+      value,
+    })),
+    samples: [{ timestampMs: T0, value: 1 }],
+  }));
+  const { headers = {}, ...record } = ofPod('', 'k8s-1');
+  return { ...record, value: encodeCompressed(series), headers: { ...headers, [HEADER.upSamples]: '0' } };
+}
 
 /** Runs the step twice, and lists the elections in the partitions of their keys, and the commands. */
 async function migrated(dedup: object, records: readonly OutgoingRecord[]): Promise<readonly string[]> {
@@ -55,6 +68,8 @@ const DISMISSED = `dismiss-pair ${RESOURCE}`;
 
 test.each<[string, readonly OutgoingRecord[], readonly string[]]>([
   ['moves to the name with its site', [ofPod('eu', 'k8s-0'), ofPod('eu', 'k8s-1')], [DISMISSED, MOVED]],
+  ['goes by most series if the pair drops up', [withoutUp('db', 'eu', 'eu')], [DISMISSED, MOVED]],
+  ['goes by up alone if there is one', [withoutUp('db'), ofPod('eu', 'k8s-1')], [DISMISSED, MOVED]],
   ['stays if the pair has no site', [ofPod('', 'k8s-1')], []],
   ['stays if the pair has long been silent', [], []],
   ['is copied if a pair without a site has shared it', [ofPod('eu', 'k8s-1'), ofPod('', 'k8s-0')], [MOVED]],
