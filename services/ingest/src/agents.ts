@@ -27,7 +27,7 @@ const MAX_REMEMBERED = 200_000;
 const ANY_NAME = '';
 
 /**
- * Finds the single agents in a request (SPEC.md of dedup, "Single agents"). Every name that an `up` bears is one. A
+ * Finds the single agents in a request (dedup's senders/README.md, "Single agents"). Every name that an `up` bears is one. A
  * request may have several, because a relay has mixed them or a scrape target has the label, and nothing tells which.
  */
 export class Agents {

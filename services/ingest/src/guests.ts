@@ -11,14 +11,15 @@ export interface RequestPart {
 interface Known {
   /** The targets whose `up` or `scrape_*` came under this name. */
   readonly scraped: Set<number>;
-  /** The targets whose series came under this name from the sender of another cluster. */
-  readonly foreign: Set<number>;
+  /** The targets whose series came under this name from the sender of another cluster, each with that cluster. */
+  readonly foreign: Map<number, string>;
   /** It has shared a request with another replica's name, so a relay sends it. */
   isRelayed: boolean;
 }
 
 /** All that one request has of one cluster and replica, in all shards. */
 interface Named {
+  readonly cluster: string;
   readonly replica: string;
   readonly known: Known;
   readonly parts: RequestPart[];
@@ -35,8 +36,8 @@ const MAX_TARGETS_OF_NAME = 20_000;
 const MAX_HOSTS = 8;
 
 /**
- * Finds guests: series that one cluster's sender has scraped, but whose own label names another cluster (SPEC.md of
- * dedup, "Guests"). A sender always gives `up` its own cluster, and that gives them away. Targets are remembered,
+ * Finds guests: series that one cluster's sender has scraped, but whose own label names another cluster (dedup's
+ * election/README.md). A sender always gives `up` its own cluster, and that gives them away. Targets are remembered,
  * because a large scrape fills requests in which nothing else shows.
  */
 export class Guests {
@@ -48,8 +49,8 @@ export class Guests {
   readonly #anyTarget = targetOfName('up');
   #remembered = 0;
 
-  /** Learns from the parts of one request, and returns those that hold only guests. */
-  among(tenant: string, parts: readonly RequestPart[]): ReadonlySet<RequestPart> {
+  /** Learns from the parts of one request, and returns those that hold only guests, each with its host. */
+  among(tenant: string, parts: readonly RequestPart[]): ReadonlyMap<RequestPart, string> {
     const all = this.#group(tenant, parts);
     const isRelayed = all.some(({ replica }) => replica !== all[0]?.replica);
     for (const { known } of all) known.isRelayed ||= isRelayed;
@@ -57,11 +58,12 @@ export class Guests {
       .filter(({ known }) => known.scraped.size > 0)
       .sort((a, b) => Number(b.hasScrapes) - Number(a.hasScrapes) || b.samples - a.samples)
       .slice(0, MAX_HOSTS);
-    const guests = new Set<RequestPart>();
+    const guests = new Map<RequestPart, string>();
     for (const named of all) {
       if (named.hasScrapes) continue;
       for (const host of hosts) this.#compare(named, host);
-      if (this.#isGuest(named)) for (const part of named.parts) guests.add(part);
+      const host = this.#hostOf(named);
+      if (host !== undefined) for (const part of named.parts) guests.set(part, host);
     }
     this.#trim();
     return guests;
@@ -74,6 +76,7 @@ export class Guests {
       const { cluster, replica } = part.key;
       const name = JSON.stringify([tenant, cluster, replica]);
       const named: Named = byName.get(name) ?? {
+        cluster,
         replica,
         known: this.#open(name),
         parts: [],
@@ -94,7 +97,7 @@ export class Guests {
     named.targets.add(target);
     if (!describesScrapes(key)) return;
     named.hasScrapes = true;
-    this.#add(named.known.scraped, target);
+    if (this.#makeRoom(named.known.scraped, target)) named.known.scraped.add(target);
     if (named.known.foreign.delete(target)) this.#remembered--;
   }
 
@@ -104,38 +107,42 @@ export class Guests {
     if (host === named || host.replica !== named.replica) return;
     // Behind a relay, a cluster that drops `up` looks like a guest of any other with the same targets.
     if (isRelayed && scraped.size === 0) return;
+    const add = (target: number): void => {
+      if (this.#makeRoom(foreign, target)) foreign.set(target, host.cluster);
+    };
     const isSmaller = named.samples < host.samples;
     const mayScrapeAny = !isRelayed && host.known.scraped.has(this.#anyTarget);
     for (const target of named.targets) {
       const isMostlyHosts = isSmaller && host.targets.has(target) && !scraped.has(target);
-      if (isMostlyHosts || mayScrapeAny || host.known.scraped.has(target)) this.#add(foreign, target);
+      if (isMostlyHosts || mayScrapeAny || host.known.scraped.has(target)) add(target);
     }
     if (!isSmaller || foreign.size === 0) return;
     // The host's rules pass the label on to their results.
-    for (const target of named.targets) if (!scraped.has(target)) this.#add(foreign, target);
+    for (const target of named.targets) if (!scraped.has(target)) add(target);
   }
 
-  #isGuest({ known: { foreign }, targets }: Named): boolean {
-    if (foreign.size === 0 || targets.size === 0) return false;
-    return [...targets].every((target) => foreign.has(target) || target === this.#alertsTarget);
+  #hostOf({ known: { foreign }, targets }: Named): string | undefined {
+    const own = [...targets].filter((target) => foreign.has(target) || target !== this.#alertsTarget);
+    if (targets.size === 0 || !own.every((target) => foreign.has(target))) return undefined;
+    return own[0] === undefined ? foreign.values().next().value : foreign.get(own[0]);
   }
 
   #open(name: string): Known {
-    const known = this.#byName.get(name) ?? { scraped: new Set(), foreign: new Set(), isRelayed: false };
+    const known = this.#byName.get(name) ?? { scraped: new Set(), foreign: new Map(), isRelayed: false };
     if (!this.#byName.delete(name)) this.#remembered += NAME_WEIGHT;
     this.#byName.set(name, known);
     return known;
   }
 
-  /** A full set starts over, and the next scrapes refill it with the targets that still exist. */
-  #add(targets: Set<number>, target: number): void {
-    if (targets.has(target)) return;
+  /** Returns whether a target is new. A full set starts over, and the next scrapes refill it with those that still exist. */
+  #makeRoom(targets: Set<number> | Map<number, string>, target: number): boolean {
+    if (targets.has(target)) return false;
     if (targets.size === MAX_TARGETS_OF_NAME) {
       this.#remembered -= targets.size;
       targets.clear();
     }
-    targets.add(target);
     this.#remembered++;
+    return true;
   }
 
   #trim(): void {

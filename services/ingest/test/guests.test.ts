@@ -35,6 +35,20 @@ describe.each<Protocol>(['v1', 'v2'])('guests in %s', (protocol) => {
     expect(guestsAfter([...many, ...scraped('wide', 'exporter', ['items']), ...HOST])).toEqual(['other', 'wide']);
   });
 
+  test('name the cluster that has scraped them, although another has the same guests and replicas', () => {
+    const guests = new Guests();
+    const ofSecond = scraped('other', 'second', ['items']);
+    const requests = [[...ABOUT_OTHER, ...HOST], [...ofSecond, ...scraped('two', 'second', ['up'])], ABOUT_OTHER];
+    const hosts = requests.flatMap((specs) => {
+      const plan = planRequest(
+        { ...SENDER, protocol, body: body(specs, protocol), receivedAtMs: T0, guests },
+        SETTINGS,
+      );
+      return plan.ok ? headersIn(plan).flatMap(({ host }) => host ?? []) : [];
+    });
+    expect(hosts).toEqual(['host', 'two', 'host']);
+  });
+
   test('are known again in a request that has nothing else', () => {
     expect(guestsAfter([...ABOUT_OTHER, ...HOST], ABOUT_OTHER)).toEqual(['other']);
   });

@@ -125,7 +125,7 @@ describe('headers of deduped', () => {
 
   test('a paired record requires an epoch', () => {
     expect(decodeDedupedHeaders({ ...encodeDedupedHeaders(deduped), epoch: '' })).toMatchObject({ header: 'epoch' });
-    expect(decodeDedupedHeaders({ ...encodeDedupedHeaders(deduped), epoch: '0' })).toMatchObject({ header: 'epoch' });
+    expect(decodeDedupedHeaders({ ...encodeDedupedHeaders(deduped), epoch: '-1' })).toMatchObject({ header: 'epoch' });
   });
 
   test('an unpaired record has no epoch', () => {

@@ -17,7 +17,6 @@ export interface StoredCluster extends ClusterName {
   readonly state: ClusterState;
   /** The number of shards, which is 1 for an ordinary cluster. */
   readonly shards: number;
-  /** It has the same `replicas` as the state. */
   readonly merge: StoredMerge;
   /** The offset of the input record at which this state was stored. */
   readonly sourceOffset: number;
@@ -63,7 +62,7 @@ export function clusterOutput(
     cluster,
     ...VACANT,
     ...state,
-    replicas: state.replicas.slotted.map(encodeLife),
+    replicas: state.replicas.all.map(encodeLife),
     failoverTimeoutMs,
     sourceOffset: source.offset,
     shards,
@@ -95,7 +94,7 @@ export function readCluster(record: Pick<LogRecord, 'value' | 'headers'>): Store
   if (!decoded.ok) return decoded.problem;
   const { tenant, cluster, sourceOffset, shards, unheardMs } = decoded.value;
   const state = toClusterState(decoded.value);
-  const merge = decodeMerge(decoded.value.merge, state.replicas);
+  const merge = decodeMerge(decoded.value.merge);
   return { tenant, cluster, sourceOffset, shards, merge, state, unheardMs: unheardMs ?? undefined };
 }
 

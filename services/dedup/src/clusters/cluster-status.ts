@@ -81,8 +81,8 @@ function electedStatus(state: ClusterState, failoverTimeoutMs: number | null): P
 }
 
 function replicaStatuses({ replicas, heardAtMs }: ClusterState, reports: readonly SenderReport[]): ReplicaStatus[] {
-  const scores = scoresOf(replicas.slotted, heardAtMs);
-  return replicas.slotted.map(({ replica, lastRecordMs, highMs }) => {
+  const scores = scoresOf(replicas.all, heardAtMs);
+  return replicas.all.map(({ replica, lastRecordMs, highMs }) => {
     const high = highMs === -Infinity ? {} : { highTimestampMs: highMs };
     return { replica, lastRecordMs, ...high, ...scores(replica), ...reports.find((one) => one.replica === replica) };
   });

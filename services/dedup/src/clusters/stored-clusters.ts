@@ -14,13 +14,12 @@ import {
 
 import { type PartitionContext, skipUnreadable, sourceOf } from '../context.ts';
 import { vacate } from '../election/cluster-state.ts';
-import { Replicas } from '../election/replicas.ts';
 import { decodeMerge } from '../merge/stored-merge.ts';
 import { keyText } from '../replica-record.ts';
 import { readAgent, type StoredAgent } from '../senders/agent-records.ts';
 import { type UnpairedSender, UnpairedSenders } from '../senders/unpaired-senders.ts';
-import type { StoredSettings } from '../settings/partition-settings.ts';
-import { decodeActiveSettings } from '../settings/settings-records.ts';
+import type { SettingsChange } from '../settings/partition-settings.ts';
+import { readActiveSettings } from '../settings/settings-records.ts';
 import { readShard, type StoredShard } from '../spread/shard-records.ts';
 import { readCluster, type StoredCluster } from './cluster-records.ts';
 
@@ -28,8 +27,8 @@ import { readCluster, type StoredCluster } from './cluster-records.ts';
 export interface StoredClusters {
   /** The clusters that the configuration elects from this topic, by id. */
   readonly clusters: ReadonlyMap<string, StoredCluster>;
-  /** The stored settings, oldest first. An empty list means that they are unreadable. */
-  readonly changes: readonly StoredSettings[] | undefined;
+  /** The stored settings, oldest first, unless there are none or they are unreadable. */
+  readonly changes: readonly SettingsChange[] | undefined;
   /** The highest epoch among the forgotten clusters, or 0. */
   readonly forgottenEpoch: number;
   /** These three belong to `samples`. */
@@ -44,14 +43,14 @@ type Stored = StoredCluster | StoredShard | UnpairedSender | StoredAgent;
 export async function readClusters(context: PartitionContext): Promise<StoredClusters> {
   const { reader, scope, settings, signal } = context;
   const states = new Map<string, Stored>();
-  let changes: readonly StoredSettings[] | undefined;
+  let changes: readonly SettingsChange[] | undefined;
   let forgottenEpoch = 0;
   const source = sourceOf(context, 'clusters');
   const { start } = await reader.bounds(source.topic, source.partition);
   await readToBarrier(reader, source, start, (record) => {
     const onProblem = (problem: string): void => skipUnreadable(context, 'clusters', record.offset, problem);
     if (isSettings(record.headers)) {
-      if (settingsScope(record.key) === scope) changes = decodeActiveSettings(record, onProblem);
+      if (settingsScope(record.key) === scope) changes = readActiveSettings(record, onProblem);
     } else if (forgottenRecord.is(record.headers)) {
       const decoded = forgottenRecord.decode(record);
       if (!decoded.ok) onProblem(decoded.problem);
@@ -96,7 +95,5 @@ function readState(record: LogRecord): Stored | string {
 
 /** A cluster that was stored for the other topic becomes vacant and keeps only its epoch. */
 function vacated(stored: StoredCluster): StoredCluster {
-  const replicas = new Replicas();
-  const merge = decodeMerge(null, replicas);
-  return { ...stored, shards: 1, merge, state: vacate({ ...stored.state, replicas }) };
+  return { ...stored, shards: 1, merge: decodeMerge(null), state: vacate(stored.state) };
 }

@@ -1,4 +1,4 @@
-// What is known of a cluster whose senders have no replica label (SPEC.md, "Single agents").
+// What is known of a cluster whose senders have no replica label (senders/README.md, "Single agents").
 import { vouchedAtMs } from '@tandem/prometheus/series';
 import type { AgentNote } from '@tandem/records';
 

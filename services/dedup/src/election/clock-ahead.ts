@@ -23,9 +23,9 @@ export function standbyWithRightClock(
   if (!isFarAhead(maxTimestampMs, nowMs) || !enabled || state.pinned) return undefined;
   if (nowMs - (state.handedOverAtMs ?? -Infinity) < coolDownMs) return undefined;
   const seenSinceMs = nowMs - failoverTimeoutMs(state, settings);
-  const { slotted } = state.replicas;
-  const scores = scoresOf(slotted, state.heardAtMs);
-  return slotted
+  const lives = state.replicas.all;
+  const scores = scoresOf(lives, state.heardAtMs);
+  return lives
     .filter(({ replica, lastRecordMs }) => replica !== state.replica && lastRecordMs >= seenSinceMs)
     .filter(({ highMs, lastRecordMs }) => highMs <= lastRecordMs + ON_TIME_MS && highMs >= lastRecordMs - MAX_LAG_MS)
     .sort((a, b) => scores(b.replica).score - scores(a.replica).score)[0];

@@ -45,7 +45,7 @@ export function silentAfterMs(pauseMs: number, announceMs: number): number {
 export function pauseOfSenders(state: Watched): number {
   if (state.kind === 'agent') return expectedPauseMs(state.pausesMs);
   const { replicas, own } = state;
-  return Math.max(expectedPauseMs(own?.pausesMs ?? []), ...replicas.slotted.map((life) => life.expectedPauseMs));
+  return Math.max(expectedPauseMs(own?.pausesMs ?? []), ...replicas.all.map((life) => life.expectedPauseMs));
 }
 
 /**
@@ -53,14 +53,13 @@ export function pauseOfSenders(state: Watched): number {
  * first minute. After scrapes at 12:00:00 and 12:00:10 that is 50 s, although their only pause so far is 10 s.
  */
 function patienceMs(state: Watched, announceMs: number): number {
-  const firstMs =
-    state.kind === 'agent' ? state.sinceMs : Math.min(...state.replicas.slotted.map((life) => life.firstMs));
+  const firstMs = state.kind === 'agent' ? state.sinceMs : Math.min(...state.replicas.all.map((life) => life.firstMs));
   const restMs = firstMs === Infinity ? 0 : firstMs + DEFAULT_INTERVAL_MS - aliveAtOf(state);
   return Math.max(silentAfterMs(pauseOfSenders(state), announceMs), announceMs + restMs);
 }
 
 /**
- * Decides which clusters of a partition are silent, and for how long (SPEC.md, "Clocks"). Its time passes only as far
+ * Decides which clusters of a partition are silent, and for how long (senders/README.md). Its time passes only as far
  * as dedup has read, and only while Tandem can receive.
  */
 export class ClusterSilences {
@@ -149,5 +148,5 @@ export function aliveAtOf(state: Watched): number {
 
 function ownRecordAtOf(state: ClusterState): number {
   if (state.own) return state.own.heardAtMs;
-  return state.kind === 'elected' ? aliveAtMs(state.receivedAtMs, state.replicas.slotted) : state.heardAtMs;
+  return state.kind === 'elected' ? aliveAtMs(state.receivedAtMs, state.replicas.all) : state.heardAtMs;
 }

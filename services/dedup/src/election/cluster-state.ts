@@ -47,7 +47,7 @@ export interface ElectedState extends Hosting {
   readonly receivedAtMs: number;
   /** Log time of the newest record of any of its replicas, Unix ms. */
   readonly heardAtMs: number;
-  /** The time the elected replica has been silent while others were sending (SPEC.md, "Silence"). */
+  /** The time the elected replica has been silent while others were sending (README.md, "Silence"). */
   readonly silentMs: number;
   /** The time during which any replica was sending. A pause counts for 15 s at most. */
   readonly activeMs: number;
@@ -59,7 +59,7 @@ export interface ElectedState extends Hosting {
   readonly announcedAtMs: number;
   /** The start of the epoch in sample time, Unix ms. It is `null` for the first epoch, which has no lower bound. */
   readonly fromTimestampMs: number | null;
-  /** Records change this in place. All states of a cluster and its merge share it. */
+  /** Records change this in place. All states of a cluster share it. */
   readonly replicas: Replicas;
 }
 
@@ -75,14 +75,14 @@ export type ClusterState = ElectedState | VacantState;
 /** Returns a cluster as a vacant one, in which no replica has a slot. */
 export function vacate(state: ClusterState): VacantState {
   const { epoch, fromTimestampMs, heardAtMs, replicas } = state;
-  replicas.release(replicas.slotted);
+  replicas.release();
   return { kind: 'vacant', epoch, fromTimestampMs, heardAtMs, replicas, ...hostingOf(state) };
 }
 
 /** Returns a cluster that keeps its election, but has to learn anew of its replicas from an earlier log time on. */
 export function restarted(state: ClusterState, nowMs: number): ClusterState {
   const capped = (timeMs: number): number => Math.min(timeMs, nowMs);
-  state.replicas.clear();
+  state.replicas.release();
   const own = state.own && { own: { ...state.own, heardAtMs: capped(state.own.heardAtMs) } };
   if (state.kind === 'vacant') return { ...state, ...own, heardAtMs: capped(state.heardAtMs) };
   const { heardAtMs, electedAtMs, receivedAtMs, handedOverAtMs } = state;

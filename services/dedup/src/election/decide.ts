@@ -12,7 +12,7 @@ import type { ElectionSettings } from './settings.ts';
 export interface RecordInput extends ObservedRecord {
   /** This only seeds the jitter. */
   readonly clusterId: string;
-  /** Counts the tenant's other clusters, or for a new name of guests the other such names in its partition. */
+  /** Counts the tenant's other clusters. */
   readonly tenantClusters: () => number;
   /** The highest epoch among the partition's forgotten clusters, which may include this one, or 0. */
   readonly forgottenEpoch: number;
@@ -85,10 +85,9 @@ export type Decision =
       readonly effect?: ElectionEffect;
     };
 
-/** Applies the election rules of SPEC.md to one record. It changes nothing but the lives of the cluster's replicas. */
+/** Applies the election rules of README.md to one record. It changes nothing but the lives of the cluster's replicas. */
 export function decide(state: ClusterState | undefined, input: RecordInput, settings: ElectionSettings): Decision {
-  const isNew = state?.kind !== 'elected' || needsSlot(state, input);
-  if (isNew && settings.maxClusters > 0 && input.tenantClusters() >= settings.maxClusters)
+  if (settings.maxClusters > 0 && needsSlot(state, input) && input.tenantClusters() >= settings.maxClusters)
     return { verdict: 'drop', reason: 'too-many-clusters', state };
   if (state?.kind !== 'elected') return firstSeen(state, input, settings);
   if (!admitRecord(state, input, settings)) return { verdict: 'drop', reason: 'standby', state };
@@ -223,7 +222,7 @@ function elect(before: Before, candidate: Candidate, why: Why, previous?: Electi
 
 /** The elected replica's newest sample is capped by its recent lag, so that an old stray timestamp does not count. */
 function previousOf({ replica, receivedAtMs, replicas }: ElectedState): NonNullable<Election['previous']> {
-  const { highMs = -Infinity, delayMs = 0 } = replicas.inSlot(replica) ?? {};
+  const { highMs = -Infinity, delayMs = 0 } = replicas.get(replica) ?? {};
   const highTimestampMs = Math.min(highMs, receivedAtMs - delayMs);
   return { replica, receivedAtMs, ...(highMs === -Infinity ? {} : { highTimestampMs }) };
 }

@@ -55,6 +55,8 @@ export class ElectionTable {
   readonly #clustersElsewhere: (tenant: string, clusterId: string) => number;
   readonly #entries = new Map<string, ClusterEntry>();
   readonly #occupied = new Map<string, number>();
+  /** The number of each tenant's names that have no senders, or whose senders have sent no `up`. */
+  readonly #withoutUp = new Map<string, number>();
   #nowMs = -Infinity;
   #forgottenEpoch: number;
 
@@ -138,8 +140,7 @@ export class ElectionTable {
   /** Accepts or drops a replica's record. Call `advance` first. */
   judge(record: JudgedRecord): Decision {
     const { tenant, clusterId } = record;
-    const tenantClusters = (): number =>
-      needsSlot(this.get(clusterId), record) ? this.#slotsTaken(record) : this.#namesOfGuests(tenant);
+    const tenantClusters = (): number => this.#slotsTaken(record);
     const input = { ...record, timestampMs: this.#nowMs, tenantClusters, forgottenEpoch: this.#forgottenEpoch };
     const decision = decide(this.get(clusterId), input, this.#resolveSettings(tenant, clusterId));
     if (decision.state !== undefined) this.#put({ tenant, clusterId, state: decision.state });
@@ -153,10 +154,13 @@ export class ElectionTable {
     return maxClusters > 0 && this.#slotsTaken(record) < maxClusters;
   }
 
-  /** Counts a tenant's names in this partition that have an election, but no sender of their own. */
-  #namesOfGuests(tenant: string): number {
-    const elected = [...this.#entries.values()].filter((one) => one.tenant === tenant && one.state.kind === 'elected');
-    return elected.length - this.occupied(tenant);
+  /** Checks whether a record has a new name without an `up`, and its tenant has a number of those already. */
+  isBeyond(maxNames: number, record: JudgedRecord): boolean {
+    const { tenant, clusterId, upSamples = 0, isLabel } = record;
+    if (this.#entries.has(clusterId) || (upSamples > 0 && isLabel !== true)) return false;
+    // An operator's limit bounds the names that need a slot, and says what happens to further ones.
+    const isLimited = needsSlot(undefined, record) && this.#resolveSettings(tenant, clusterId).maxClusters > 0;
+    return !isLimited && (this.#withoutUp.get(tenant) ?? 0) >= maxNames;
   }
 
   #slotsTaken({ tenant, clusterId }: JudgedRecord): number {
@@ -224,6 +228,8 @@ export class ElectionTable {
   }
 
   #forget(clusterId: string, epoch: number): void {
+    const entry = this.#entries.get(clusterId);
+    if (entry !== undefined) addTo(this.#withoutUp, entry.tenant, -Number(lacksUp(entry.state)));
     this.#entries.delete(clusterId);
     this.#forgottenEpoch = Math.max(this.#forgottenEpoch, epoch);
   }
@@ -247,11 +253,19 @@ export class ElectionTable {
   #put(entry: ClusterEntry): void {
     const { tenant } = entry;
     const before = this.get(entry.clusterId);
-    const change = Number(isCluster(entry.state)) - Number(isCluster(before));
     this.#entries.set(entry.clusterId, entry);
-    if (change === 0) return;
-    const occupied = this.occupied(tenant) + change;
-    if (occupied === 0) this.#occupied.delete(tenant);
-    else this.#occupied.set(tenant, occupied);
+    addTo(this.#occupied, tenant, Number(isCluster(entry.state)) - Number(isCluster(before)));
+    addTo(this.#withoutUp, tenant, Number(lacksUp(entry.state)) - Number(lacksUp(before)));
   }
+}
+
+function lacksUp(state: ClusterState | undefined): boolean {
+  return state !== undefined && state.upAtMs === undefined;
+}
+
+function addTo(counts: Map<string, number>, tenant: string, change: number): void {
+  if (change === 0) return;
+  const count = (counts.get(tenant) ?? 0) + change;
+  if (count === 0) counts.delete(tenant);
+  else counts.set(tenant, count);
 }

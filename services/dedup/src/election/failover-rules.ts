@@ -39,9 +39,9 @@ function handoverTo(
   settings: ElectionSettings,
 ): Succession | undefined {
   const { enabled, evaluations, coolDownMs, margin } = settings.handover;
-  if (!enabled || standby.better < evaluations || state.replicas.inSlot(state.replica) === undefined) return undefined;
+  if (!enabled || standby.better < evaluations || state.replicas.get(state.replica) === undefined) return undefined;
   if (nowMs - (state.handedOverAtMs ?? -Infinity) < coolDownMs || isOutdone(state, standby, settings)) return undefined;
-  const scores = scoresOf(state.replicas.slotted, state.heardAtMs);
+  const scores = scoresOf(state.replicas.all, state.heardAtMs);
   const worse = scores(state.replica);
   const better = scores(standby.replica);
   // The lead from the past windows must still hold at this record.
@@ -50,10 +50,10 @@ function handoverTo(
 
 /** Checks whether another live standby outscores the one that has just sent by the margin, and is worth waiting for. */
 function isOutdone(state: ElectedState, standby: ReplicaLife, settings: ElectionSettings): boolean {
-  const { slotted } = state.replicas;
-  const scores = scoresOf(slotted, state.heardAtMs);
+  const lives = state.replicas.all;
+  const scores = scoresOf(lives, state.heardAtMs);
   const minScore = scores(standby.replica).score + settings.handover.margin;
   const sinceMs = standby.lastRecordMs - Math.floor(failoverTimeoutMs(state, settings) / 2);
-  const others = slotted.filter((life) => life !== standby && life.replica !== state.replica);
+  const others = lives.filter((life) => life !== standby && life.replica !== state.replica);
   return others.some(({ replica, lastRecordMs }) => lastRecordMs >= sinceMs && scores(replica).score >= minScore);
 }

@@ -1,10 +1,10 @@
 // Chooses the replica whose future samples are forwarded (SPEC.md, "Future samples").
-import type { Replicas } from './replicas.ts';
 
 /** What a stream knows from the samples that are on time. */
 export interface FollowedElection {
-  readonly elected: { readonly replica: string } | undefined;
-  readonly replicas: Replicas;
+  readonly replica: string;
+  /** The log time at which its next samples are due, Unix ms. */
+  readonly dueAtMs: number;
 }
 
 /** A record of future samples. */
@@ -27,7 +27,8 @@ export class FutureTracker {
   accepts(record: FutureRecord, election: FollowedElection | undefined, timeoutMs: number): boolean {
     const { streamId, replica, timestampMs } = record;
     this.#expire(timestampMs, timeoutMs);
-    const chosen = liveElected(election, timestampMs - timeoutMs) ?? this.#turns.get(streamId)?.replica ?? replica;
+    const isLive = election !== undefined && election.dueAtMs > timestampMs - timeoutMs;
+    const chosen = isLive ? election.replica : (this.#turns.get(streamId)?.replica ?? replica);
     if (chosen !== replica) return false;
     this.#turns.delete(streamId);
     this.#turns.set(streamId, record);
@@ -41,12 +42,4 @@ export class FutureTracker {
       this.#turns.delete(streamId);
     }
   }
-}
-
-/** Returns the elected replica, unless the stream's next samples on time were due before `sinceMs`. */
-function liveElected(election: FollowedElection | undefined, sinceMs: number): string | undefined {
-  if (election?.elected === undefined) return undefined;
-  const { elected, replicas } = election;
-  const pauseMs = replicas.get(elected.replica)?.expectedPauseMs ?? 0;
-  return replicas.heardAtMs + pauseMs > sinceMs ? elected.replica : undefined;
 }

@@ -1,4 +1,4 @@
-// What a cluster's own senders have sent, as opposed to the senders of other clusters (SPEC.md, "Guests").
+// What a cluster's own senders have sent, as opposed to the senders of other clusters (README.md, "Guests").
 import { parseRuns } from '@tandem/remote-write';
 
 import { type ClusterState, type Hosting, hostingOf, type OwnSenders } from './cluster-state.ts';
@@ -41,8 +41,8 @@ function afterGuest(before: ClusterState | undefined, record: ObservedRecord, fo
 
 function beforeFirstGuest(state: ClusterState): OwnSenders | null {
   if (state.kind === 'vacant') return { heardAtMs: state.heardAtMs, pausesMs: [] };
-  const stepMs = Math.max(0, ...state.replicas.slotted.map((life) => life.expectedPauseMs));
-  return { heardAtMs: aliveAtMs(state.receivedAtMs, state.replicas.slotted), pausesMs: [stepMs] };
+  const stepMs = Math.max(0, ...state.replicas.all.map((life) => life.expectedPauseMs));
+  return { heardAtMs: aliveAtMs(state.receivedAtMs, state.replicas.all), pausesMs: [stepMs] };
 }
 
 function targetsOf({ targets, samples = 0 }: ObservedRecord): readonly number[] {

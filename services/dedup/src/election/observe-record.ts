@@ -15,7 +15,7 @@ export const EVALUATION_INTERVAL_MS = 15_000;
 
 /** Prepares the replicas for `observeRecord`. Returns false, and changes nothing, if the record's replica gets no slot. */
 export function admitRecord(state: ElectedState, record: ObservedRecord, settings: ElectionSettings): boolean {
-  if (state.replicas.inSlot(record.replica) === undefined && !freeSlot(state, record, settings)) return false;
+  if (state.replicas.get(record.replica) === undefined && !freeSlot(state, record, settings)) return false;
   const windowOf = (timeMs: number): number => Math.floor(timeMs / EVALUATION_INTERVAL_MS);
   if (windowOf(record.timestampMs) > windowOf(state.heardAtMs)) evaluate(state, settings);
   return true;
@@ -27,7 +27,7 @@ export function observeRecord(state: ElectedState, record: ObservedRecord, setti
   const timeoutMs = failoverTimeoutMs(state, settings);
   const heardAtMs = Math.max(state.heardAtMs, record.timestampMs);
   const activeMs = state.activeMs + ActiveTime.counted(heardAtMs - state.heardAtMs);
-  const elected = replicas.inSlot(state.replica);
+  const elected = replicas.get(state.replica);
   const believedMs = elected?.lastRecordMs ?? -Infinity;
   let silentMs = silenceAfter(state, record, timeoutMs);
   let { receivedAtMs } = state;
@@ -48,11 +48,10 @@ export function observeRecord(state: ElectedState, record: ObservedRecord, setti
 }
 
 /** Counts a record for its sender and against the other replicas, each of which gets the average of its peers' scrapes. */
-export function count({ replicas, replica: elected }: ElectedState, record: ObservedRecord, beat: Beat): void {
+export function count({ replicas }: ElectedState, record: ObservedRecord, beat: Beat): void {
   const sender = replicas.open(record.replica);
   sender.count(record, beat);
-  replicas.hear(record, elected);
-  const others = replicas.slotted.filter((life) => life !== sender);
+  const others = replicas.all.filter((life) => life !== sender);
   for (const life of others) {
     life.missedScrapes += (record.upSamples ?? 0) / others.length;
     life.compareWith(sender, beat);
@@ -60,11 +59,14 @@ export function count({ replicas, replica: elected }: ElectedState, record: Obse
 }
 
 /** Closes every replica's window and counts for how long each has outscored the elected replica. */
-function evaluate({ replicas: { slotted }, replica, heardAtMs }: ElectedState, { handover }: ElectionSettings): void {
-  for (const life of slotted) life.closeWindow();
-  const scores = scoresOf(slotted, heardAtMs);
+function evaluate(
+  { replicas: { all: lives }, replica, heardAtMs }: ElectedState,
+  { handover }: ElectionSettings,
+): void {
+  for (const life of lives) life.closeWindow();
+  const scores = scoresOf(lives, heardAtMs);
   const threshold = scores(replica).score + handover.margin;
-  for (const life of slotted) {
+  for (const life of lives) {
     const isBetter = heardAtMs - life.lastRecordMs <= COMPARED_WITHIN_MS && scores(life.replica).score >= threshold;
     life.better = isBetter ? Math.min(life.better + 1, handover.evaluations) : 0;
   }
@@ -75,11 +77,11 @@ function evaluate({ replicas: { slotted }, replica, heardAtMs }: ElectedState, {
  * failover timeout. It loses it at once to an unseen replica that an operator has elected.
  */
 function freeSlot(state: ElectedState, record: ObservedRecord, settings: ElectionSettings): boolean {
-  const { slotted } = state.replicas;
-  const excess = slotted.length + 1 - settings.maxReplicas;
+  const lives = state.replicas.all;
+  const excess = lives.length + 1 - settings.maxReplicas;
   if (excess <= 0) return true;
   // The elected replica keeps its slot unless that is the only one, in which case it could never be replaced.
-  const standbys = slotted.filter(({ replica }) => replica !== state.replica || settings.maxReplicas === 1);
+  const standbys = lives.filter(({ replica }) => replica !== state.replica || settings.maxReplicas === 1);
   const leaving = standbys.sort((a, b) => a.lastRecordMs - b.lastRecordMs).slice(0, excess);
   const timeoutMs = failoverTimeoutMs(state, settings);
   const untilMs = record.timestampMs - timeoutMs;

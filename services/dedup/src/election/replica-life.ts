@@ -60,22 +60,14 @@ const MOST_MISSED_SCRAPES = 16;
 const OWN_SCRAPES = 2;
 
 /**
- * All that is known of one replica (SPEC.md, "A replica's life"). The election and the merge read the same object. Its
- * fields are stored under these names, and only basic arithmetic changes them, so that every replay gets the same bits.
- * Points in time are Unix ms.
+ * All that is known of one replica (README.md). Its fields are stored under these names, and only basic arithmetic
+ * changes them, so that every replay gets the same bits. Points in time are Unix ms.
  */
 export class ReplicaLife {
   readonly replica: string;
 
-  // How far it has come. Every record with samples counts, stray or not.
-  /** Log time of the newest such record, or `-Infinity` if the replica is gone. */
-  heardAtMs = -Infinity;
-  /** The time for which others have been sending since. */
-  silentMs = 0;
-  /** Its newest sample. */
+  /** Its newest sample, stray or not. */
   highMs = -Infinity;
-  /** The targets that it cannot scrape, by hash, with the log time of the newest report, oldest first. */
-  down = new Map<string, number>();
 
   // Whether it is alive. Another sender's series can arrive under its name, so a record alone does not show that.
   /** It has been found dead. Until its next sign of life, its records are strays. */
@@ -123,19 +115,9 @@ export class ReplicaLife {
     this.replica = replica;
   }
 
-  /** Whether it takes part in an election. Only then is more known of it than how far it has come. */
-  get hasSlot(): boolean {
-    return this.lastRecordMs !== -Infinity;
-  }
-
-  /** Whether it has been silent for so long that nothing waits for it any more. */
-  get isGone(): boolean {
-    return this.heardAtMs === -Infinity;
-  }
-
   /** Its newest sample, but no later than the arrival of its newest record. */
   get reachedMs(): number {
-    return Math.min(this.highMs, this.heardAtMs);
+    return Math.min(this.highMs, this.lastMs);
   }
 
   /** Its latest lag, unless it has sent no samples or only strays. */
@@ -170,29 +152,29 @@ export class ReplicaLife {
 
   /** Relates a record to its previous one. Returns `undefined` unless both have samples. */
   arrivalOf({ timestampMs, maxTimestampMs }: ObservedRecord): Arrival | undefined {
-    if (maxTimestampMs === undefined || this.highMs === -Infinity || !this.hasSlot) return undefined;
+    if (maxTimestampMs === undefined || this.highMs === -Infinity) return undefined;
     const reachedMs = Math.min(Math.max(this.highMs, maxTimestampMs), timestampMs);
     const advanceMs = reachedMs - Math.min(this.highMs, this.lastRecordMs);
     return { beforeMs: this.lastRecordMs, nowMs: timestampMs, advanceMs };
   }
 
-  /** Gives it a slot, in which it counts as alive at this moment. */
+  /** Begins its life, in which it counts as alive at this moment. */
   begin(timestampMs: number, activeMs: number): void {
     this.firstMs = this.lastMs = this.lastRecordMs = this.signMs = this.resumedMs = timestampMs;
     this.signActiveMs = activeMs;
-    this.highMs = -Infinity;
   }
 
   /** Counts a record towards its signs of life and, unless that is a stray, towards its health. */
   count(record: ObservedRecord, beat: Beat): void {
     const { timestampMs, maxTimestampMs, samples = 0, upSamples = 0, downSamples = 0 } = record;
-    if (!this.hasSlot) this.begin(timestampMs, beat.activeMs);
+    if (this.firstMs === -Infinity) this.begin(timestampMs, beat.activeMs);
+    const arrival = this.arrivalOf(record);
+    this.highMs = Math.max(this.highMs, maxTimestampMs ?? -Infinity);
     this.#pay(record, beat);
     if (this.isLapsed) {
       this.#disbelieve();
       return;
     }
-    const arrival = this.arrivalOf(record);
     if (arrival !== undefined) this.pausesMs = withPause(this.pausesMs, arrival);
     this.lastRecordMs = timestampMs;
     if (maxTimestampMs === undefined) return;

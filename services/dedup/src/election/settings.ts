@@ -10,7 +10,7 @@ interface LearnedTimeout {
 
 export const DEFAULT_LEARNED_TIMEOUT: LearnedTimeout = { leastMs: 10_000, mostMs: 300_000 };
 
-/** Controls when a better standby replaces a live elected replica (SPEC.md, "Health and score"). */
+/** Controls when a better standby replaces a live elected replica (README.md, "Scores"). */
 interface HandoverSettings {
   readonly enabled: boolean;
   /** The lead in score that the standby needs, above 0 and at most 1. */

@@ -19,8 +19,8 @@ export function silenceAfter(state: ElectedState, record: ObservedRecord, timeou
   const { timestampMs } = record;
   const longestPauseMs = Math.floor(timeoutMs / 2);
   const countedSince = (sinceMs: number): number => Math.min(Math.max(0, timestampMs - sinceMs), longestPauseMs);
-  const standby = state.replicas.inSlot(record.replica);
-  const waitMs = allowedPauseMs(state.replicas.inSlot(state.replica), standby, record, timeoutMs);
+  const standby = state.replicas.get(record.replica);
+  const waitMs = allowedPauseMs(state.replicas.get(state.replica), standby, record, timeoutMs);
   if (waitMs === 0 || state.silentMs >= timeoutMs) return state.silentMs + countedSince(state.heardAtMs);
   const dueMs = state.receivedAtMs + waitMs;
   const silentMs = state.heardAtMs <= dueMs ? countedSince(dueMs) : state.silentMs + countedSince(state.heardAtMs);

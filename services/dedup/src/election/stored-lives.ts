@@ -11,6 +11,5 @@ export function encodeLife(life: ReplicaLife): StoredLife {
 }
 
 export function decodeLife({ replica, lastRecordMs, highTimestampMs, health, signs }: StoredLife): ReplicaLife {
-  const progress = { lastRecordMs, heardAtMs: signs.lastMs, highMs: highTimestampMs ?? -Infinity };
-  return Object.assign(new ReplicaLife(replica), health, signs, progress);
+  return Object.assign(new ReplicaLife(replica), health, signs, { lastRecordMs, highMs: highTimestampMs ?? -Infinity });
 }

@@ -1,10 +1,9 @@
 import type { Cluster } from '@tandem/records';
 
-import { Replicas } from '../election/replicas.ts';
 import type { Stream, StreamState } from './stream.ts';
 
 /** A stream's state as read from `clusters`. */
-export type StoredMerge = Omit<StreamState, 'stream' | 'elected'>;
+export type StoredMerge = Omit<StreamState, 'stream' | 'elected' | 'heardAtMs'>;
 
 /** Encodes a stream's state for the field `merge` of its cluster or shard. */
 export function encodeMerge(state: StreamState | undefined): Cluster['merge'] {
@@ -18,10 +17,8 @@ export function encodeMerge(state: StreamState | undefined): Cluster['merge'] {
   };
 }
 
-/** @param replicas the lives that an election has stored in the same record */
-export function decodeMerge(merge: Cluster['merge'], replicas = new Replicas()): StoredMerge {
+export function decodeMerge(merge: Cluster['merge']): StoredMerge {
   return {
-    replicas,
     historyMs: merge?.historyMs ?? Infinity,
     electedAtMs: merge?.electedAtMs ?? -Infinity,
     silentAtMs: merge?.silentAtMs ?? -Infinity,
@@ -30,5 +27,5 @@ export function decodeMerge(merge: Cluster['merge'], replicas = new Replicas()):
 }
 
 export function streamState(stream: Stream, elected: StreamState['elected'], stored: StoredMerge): StreamState {
-  return { stream, elected, ...stored };
+  return { stream, elected, heardAtMs: -Infinity, ...stored };
 }

@@ -1,7 +1,6 @@
 import { CLOCKS_APART_MS } from '@tandem/prometheus/series';
 import { clusterIdOf, clusterKey, type SamplesHeaders } from '@tandem/records';
 
-import type { Replicas } from '../election/replicas.ts';
 import type { SupplyingReplica } from '../output/sources.ts';
 import type { ClusterName } from '../replica-record.ts';
 
@@ -21,8 +20,8 @@ export function clusterStream(name: ClusterName): Stream {
 /** The part of a stream's merge that is stored in `clusters`. Everything else is rebuilt from the samples. */
 export interface StreamState {
   readonly stream: Stream;
-  /** An ordinary cluster shares these with its election. */
-  readonly replicas: Replicas;
+  /** The log time of a shard's last samples. It is not stored, and an ordinary cluster's election has its own. */
+  heardAtMs: number;
   /** This is absent while the cluster is vacant, or the shard waits for an election. */
   elected: SupplyingReplica | undefined;
   /** The log times of the election, and of the beginning and the end of the last silence since, or `-Infinity`. */
@@ -34,13 +33,8 @@ export interface StreamState {
 }
 
 /** Notes a record of a shard, which has no election of its own that would have heard it. */
-export function hearShard({ stream, replicas, elected }: StreamState, headers: SamplesHeaders, nowMs: number): void {
-  const { pair, span } = headers;
-  if (stream.shard === undefined || pair === undefined || span === undefined) return;
-  replicas.hear(
-    { replica: pair.replica, timestampMs: nowMs, isGuest: pair.isGuest === true, ...span },
-    elected?.replica,
-  );
+export function hearShard(state: StreamState, { span }: SamplesHeaders, nowMs: number): void {
+  if (state.stream.shard !== undefined && span !== undefined) state.heardAtMs = nowMs;
 }
 
 /** This much shows whether a sender is catching up, and has all samples that wait for that. */

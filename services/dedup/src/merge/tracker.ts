@@ -47,7 +47,7 @@ export class Tracker {
   /** Forgets the records that it has listed, because they have the times of a clock that was ahead of `nowMs`. */
   restart(nowMs: number): void {
     const { state } = this;
-    state.replicas.clear();
+    state.heardAtMs = -Infinity;
     state.historyMs = Math.min(state.historyMs, nowMs);
     state.electedAtMs = Math.min(state.electedAtMs, nowMs);
     state.silentAtMs = state.returnedAtMs = -Infinity;

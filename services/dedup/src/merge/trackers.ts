@@ -1,4 +1,3 @@
-import type { Replicas } from '../election/replicas.ts';
 import type { Position } from '../output/deduped-output.ts';
 import type { SupplyingReplica } from '../output/sources.ts';
 import type { FillerOptions } from './fill/filler.ts';
@@ -38,10 +37,10 @@ export class Trackers {
   }
 
   /** Returns a stream's tracker, and starts one for an unknown stream. */
-  open(streamId: string, describe: () => Stream, replicas?: Replicas): Tracker {
+  open(streamId: string, describe: () => Stream): Tracker {
     let tracker = this.#byStream.get(streamId);
     if (tracker === undefined) {
-      tracker = new Tracker(this.#options, streamState(describe(), undefined, decodeMerge(null, replicas)));
+      tracker = new Tracker(this.#options, streamState(describe(), undefined, decodeMerge(null)));
       this.#byStream.set(streamId, tracker);
     }
     return tracker;

@@ -117,7 +117,7 @@ export class RecordFilter {
     if (pair !== undefined && clusterId !== undefined && headers.span !== undefined) {
       const runs = passage.runs ?? runsOf(body, settings);
       index.targets(key).noteBody(samples, runs);
-      this.#options.watches.get(clusterId)?.sentByElected(pair.replica, runs.keys);
+      if (pair.isGuest !== true) this.#options.watches.get(clusterId)?.sentByElected(pair.replica, runs.keys);
     }
     const inOrder = dropped.length === 0 ? whole : rewriteBody(body, settings, new SampleIndexFilter(false, dropped));
     if (!inOrder.ok) return this.#undo(passage, inOrder);
@@ -208,16 +208,17 @@ export class RecordFilter {
       return;
     }
     const tallyKey = tallyKeyOf(record, headers);
-    const notNewer = dropped.length - held.seam - held.fill - lateMarkers;
+    const notNewer = dropped.length - held.seam - held.fill - held.standby - lateMarkers;
     tally.count(tallyKey, { emitted });
     tally.dropped(tallyKey, 'seam', held.seam);
     tally.dropped(tallyKey, 'fill', held.fill);
+    tally.dropped(tallyKey, 'standby', held.standby);
     tally.dropped(tallyKey, 'late-marker', lateMarkers);
     tally.dropped(tallyKey, 'out-of-order', outOfOrder - passed);
     tally.dropped(tallyKey, 'reject', tooLate.length);
     tally.dropped(tallyKey, 'repeat', notNewer - outOfOrder - tooLate.length);
     const { tenant, pair } = headers;
-    if (pair === undefined) return;
+    if (pair === undefined || pair.isGuest === true) return;
     const table = this.#options.state.index.table(tableKeyOf(record.key));
     this.#options.watches.get(clusterIdOf(tenant, pair.cluster))?.filtered(pair.replica, notNewer - passed, table);
   }

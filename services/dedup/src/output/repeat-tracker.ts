@@ -16,9 +16,9 @@ const OUT_OF_ORDER_WINDOW_MS = 3_600_000;
 
 /**
  * A gate drops a sample as `seam` if another replica's has taken its place, and as `repeat` if it holds a copy. A sample
- * that waits counts as `fill`.
+ * that waits counts as `fill`, and a guest that another replica supplies as `standby`.
  */
-export type HoldReason = 'seam' | 'fill' | 'repeat';
+export type HoldReason = 'seam' | 'fill' | 'repeat' | 'standby';
 
 /** Keeps some samples from passing on arrival. */
 export interface SampleGate {
@@ -50,7 +50,7 @@ export class RepeatTracker {
   /** The positions of the samples that are not emitted in order, ascending. */
   readonly dropped: number[] = [];
   /** The number of samples that the gates held back. */
-  readonly held: Record<HoldReason, number> = { seam: 0, fill: 0, repeat: 0 };
+  readonly held: Record<HoldReason, number> = { seam: 0, fill: 0, repeat: 0, standby: 0 };
   /** The number of out-of-order samples, emitted or not. */
   outOfOrder = 0;
   /** The number of stale markers behind newer samples. Their series have gone on, so Prometheus discards them too. */

@@ -1,4 +1,4 @@
-import type { LedgerRow, SamplesHeaders } from '@tandem/records';
+import { isUnpairedKey, type LedgerRow, type SamplesHeaders } from '@tandem/records';
 
 import { isElectable } from '../election/cluster-state.ts';
 import type { DropReason } from '../election/decide.ts';
@@ -32,6 +32,8 @@ interface TallyKey {
 type TallyCount = Partial<Pick<TallyRow, 'emitted' | 'caughtUp' | 'filled' | 'markers' | 'held' | 'widestSeamMs'>>;
 
 const MINUTE_MS = 60_000;
+/** The names that have no election are counted as this one, because nothing bounds their number. */
+const OTHER_NAMES = '(other names)';
 
 /** Accumulates counts by cluster, minute, replica and epoch. */
 export class Tally {
@@ -123,9 +125,11 @@ function addTo(row: OpenRow, count: TallyCount): void {
  * @param epoch the epoch whose election the record's samples are emitted after, if they arrived before it
  */
 export function tallyKeyOf(
-  { timestampMs }: { readonly timestampMs: number },
+  { timestampMs, key }: { readonly timestampMs: number; readonly key?: Uint8Array | null },
   { tenant, pair }: Pick<SamplesHeaders, 'tenant' | 'pair'>,
   epoch?: number,
 ): TallyKey {
+  if (pair?.isGuest === true && key && isUnpairedKey(key))
+    return { tenant, pair: { cluster: OTHER_NAMES, replica: pair.replica }, timestampMs, epoch };
   return { tenant, pair: pair !== undefined && isElectable(pair.replica) ? pair : undefined, timestampMs, epoch };
 }

@@ -20,6 +20,7 @@ import type { ClusterState } from '../election/cluster-state.ts';
 import type { CommandResult, Decision, Election } from '../election/decide.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
 import { setsClockBack } from '../log-time.ts';
+import { OVERTAKEN_MS } from '../order/catch-up.ts';
 import { writeReject } from '../output/rejects.ts';
 import type { Transaction } from '../output/transaction.ts';
 import type { ClusterName } from '../replica-record.ts';
@@ -154,7 +155,7 @@ export class ElectionKeeper {
     const { elections, watches } = this.state;
     const decision = elections.judge(judged);
     // Replicas and clusters without a slot are not tracked, because their number is unbounded.
-    const life = decision.state?.replicas.inSlot(judged.replica);
+    const life = decision.state?.replicas.get(judged.replica);
     if (life?.isLapsed === false && (judged.isGuest !== true || decision.state?.own === null)) {
       const watch = watches.get(judged.clusterId) ?? new SenderWatch();
       watches.set(judged.clusterId, watch);
@@ -276,7 +277,7 @@ export class ElectionKeeper {
     const clusterId = clusterIdOf(tenant, cluster);
     const change = { clusterId, name: { tenant, cluster }, offset, transaction };
     const before = state.elections.get(clusterId);
-    const heldMs = state.activeSettings.current.seamWindowMs + QUEUES_APART_MS;
+    const heldMs = OVERTAKEN_MS + QUEUES_APART_MS;
     const result = state.elections.applyOperatorCommand({ tenant, clusterId }, command, heldMs);
     const { agents } = this.#follower;
     let ofAgent: CommandResult['outcome'] | undefined;

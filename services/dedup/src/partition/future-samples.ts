@@ -1,7 +1,7 @@
 import { clusterIdOf } from '@tandem/records';
 
 import { isElectable } from '../election/cluster-state.ts';
-import { FutureTracker } from '../election/future-tracker.ts';
+import { type FollowedElection, FutureTracker } from '../election/future-tracker.ts';
 import type { Trackers } from '../merge/trackers.ts';
 import { rewriteBody } from '../output/bodies.ts';
 import { bodyOf, type OutputOptions, writeFuture } from '../output/deduped-output.ts';
@@ -35,7 +35,7 @@ export class FutureSamples {
       const streamId = shardIdOf(headers) ?? clusterIdOf(tenant, pair.cluster);
       const sent = { streamId, replica: pair.replica, timestampMs: elections.nowMs };
       const { failoverTimeoutMs } = activeSettings.current.elections;
-      if (!this.#tracker.accepts(sent, this.#trackers.get(streamId)?.state, failoverTimeoutMs)) {
+      if (!this.#tracker.accepts(sent, this.#electionOf(streamId), failoverTimeoutMs)) {
         tally.dropped(tallyKey, 'standby', samples);
         return;
       }
@@ -48,5 +48,15 @@ export class FutureSamples {
     }
     for (const part of body.parts) writeFuture(this.#options, transaction, entry, part);
     tally.count(tallyKey, { emitted: body.keptSamples });
+  }
+
+  #electionOf(streamId: string): FollowedElection | undefined {
+    const cluster = this.#options.state.elections.get(streamId);
+    if (cluster?.kind === 'elected') {
+      const { replica, replicas, heardAtMs } = cluster;
+      return { replica, dueAtMs: heardAtMs + (replicas.get(replica)?.expectedPauseMs ?? 0) };
+    }
+    const shard = this.#trackers.get(streamId)?.state;
+    return shard?.elected && { replica: shard.elected.replica, dueAtMs: shard.heardAtMs };
   }
 }

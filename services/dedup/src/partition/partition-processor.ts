@@ -4,6 +4,7 @@ import { barrierRecord, decodeSamplesHeaders, readHeader, senderRecord } from '@
 import { ClusterLife } from '../senders/cluster-life.ts';
 import type { ShardStatus } from '../clusters/cluster-status.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
+import { GuestKeeper } from '../guests/guest-keeper.ts';
 import type { SkimmedSamples } from '../input/skimmed-samples.ts';
 import { clusterStream, type StreamState } from '../merge/stream.ts';
 import type { Tracker } from '../merge/tracker.ts';
@@ -65,6 +66,7 @@ export class PartitionProcessor {
   readonly #unpaired: UnpairedWatch;
   readonly #agents: AgentKeeper;
   readonly #future: FutureSamples;
+  readonly #guests: GuestKeeper;
 
   constructor(context: ClaimContext, state: PartitionState, { ledger, shards, streams, agents, partitions }: Restored) {
     const { loop } = context;
@@ -84,8 +86,9 @@ export class PartitionProcessor {
     };
     this.trackers = new Trackers({ ...options, order: this.order, store }, streams);
     this.#future = new FutureSamples(options, this.trackers);
+    const guests = (this.#guests = new GuestKeeper(options, filter));
     const commitEarly = (): Promise<Transaction> => loop.commitEarly();
-    this.shards = new ShardFollowers({ ...options, filter, trackers: this.trackers, commitEarly }, shards);
+    this.shards = new ShardFollowers({ ...options, filter, trackers: this.trackers, guests, commitEarly }, shards);
     this.keeper = new ElectionKeeper(context, state, {
       elected: (change, { replica, epoch }) =>
         this.trackers.elect(this.#trackerOf(change.clusterId, change.name), { replica, epoch }, change),
@@ -193,7 +196,9 @@ export class PartitionProcessor {
     const { overLimit = 0 } = headers;
     if (overLimit === 0 && isClockRecord(headers, record.value)) return undefined;
     const judged = judgedRecord(headers, record.timestampMs);
-    const tallyKey = tallyKeyOf(record, headers);
+    const unelected = judged && this.#guests.unelected({ record, headers }, judged);
+    const counted = unelected ?? { record, headers };
+    const tallyKey = tallyKeyOf(counted.record, counted.headers);
     transaction.tally.received(tallyKey, headers.samples + overLimit);
     transaction.tally.dropped(tallyKey, 'series-limit', overLimit);
     if (headers.isFuture === true) {
@@ -201,6 +206,7 @@ export class PartitionProcessor {
       return undefined;
     }
     if (judged === undefined) return this.order.accept({ record, headers, transaction });
+    if (unelected !== undefined) return this.#guests.pass(unelected, transaction);
     if (shardIdOf(headers) !== undefined) return this.shards.process({ record, headers }, transaction);
     const reserving = this.keeper.reserve(judged);
     if (reserving === undefined) return this.#processPaired(judged, { record, headers }, transaction);
@@ -237,18 +243,25 @@ export class PartitionProcessor {
       this.keeper.apply({ clusterId, name, offset: record.offset, transaction }, decision);
     }
     const position = { transaction, offset: record.offset, nowMs: this.state.elections.nowMs };
-    if (decision.verdict !== 'drop') return this.#trackerOf(clusterId, name).accept(entry, position);
-    const { reason } = decision;
+    if (decision.verdict !== 'drop') {
+      const tracker = this.#trackerOf(clusterId, name);
+      this.#guests.hearElected(tracker, entry);
+      return tracker.accept(entry, position);
+    }
+    const { reason, state } = decision;
+    if (reason === 'standby' && state?.kind === 'elected') {
+      const tracker = this.#trackerOf(clusterId, name);
+      checkTargets(this.#options, entry, state);
+      // Replicas without a slot are not listed, because their number is unbounded.
+      if (state.replicas.get(judged.replica) !== undefined) tracker.drop(entry, position);
+      if (this.#guests.mayLack(tracker, entry)) return this.#guests.pass(entry, transaction, state.epoch);
+    }
     transaction.tally.dropped(tallyKeyOf(record, headers), reason, headers.samples);
     if (reason === 'too-many-clusters') transaction.afterCommit(() => this.#options.observer.refusedByLimit(name));
-    if (reason === 'standby' && decision.state?.kind === 'elected')
-      checkTargets(this.#options, entry, decision.state.replica);
-    // Replicas without a slot are not listed, because their number is unbounded.
-    if (decision.state?.replicas.inSlot(judged.replica)) this.#trackerOf(clusterId, name).drop(entry, position);
     return undefined;
   }
 
   #trackerOf(clusterId: string, name: ClusterName): Tracker {
-    return this.trackers.open(clusterId, () => clusterStream(name), this.state.elections.get(clusterId)?.replicas);
+    return this.trackers.open(clusterId, () => clusterStream(name));
   }
 }

@@ -71,15 +71,10 @@ export class SettingsPublisher {
     const outcome = settingsOutcome(active, configured, now());
     if (outcome === 'unchanged' || (outcome === 'renewed' && !configured.isReload)) return;
     this.#offered = configured;
-    const { instance, hash, problem } = active;
+    const { instance, hash } = active;
     const fields = { of: instance, partition, configured: configured.hash, in_force: hash };
     if (outcome === 'older') {
       logger.warn(fields, 'newer settings from another instance are active: give all instances the same configuration');
-      return;
-    }
-    if (problem !== undefined && !configured.isReload) {
-      const message = 'this version cannot read the active settings, using the previous settings until a reload';
-      logger.warn({ ...fields, problem }, message);
       return;
     }
     logger.info(fields, 'publishing settings to the log');

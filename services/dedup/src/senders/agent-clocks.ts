@@ -1,4 +1,4 @@
-// Every partition keeps a clock for every single agent, which follows its whole requests (SPEC.md, "Single agents").
+// Every partition keeps a clock for every single agent, which follows its whole requests (README.md, "Single agents").
 import type { LogRecord } from '@tandem/log';
 import type { AgentNote, SamplesHeaders } from '@tandem/records';
 

@@ -35,7 +35,7 @@ const MAX_AGENTS = 8192;
 const STORED_EVERY_MS = 15_000;
 
 /**
- * Keeps the state of single agents, each in the partition of its cluster's key (SPEC.md, "Single
+ * Keeps the state of single agents, each in the partition of its cluster's key (README.md, "Single
  * agents"). It never affects the samples.
  */
 export class AgentKeeper {

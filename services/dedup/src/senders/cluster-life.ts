@@ -1,4 +1,4 @@
-// Decides whether a cluster still misses its silent senders (SPEC.md, "The life of a cluster"). If it does, it pages
+// Decides whether a cluster still misses its silent senders (README.md, "Silent and gone"). If it does, it pages
 // and its alerts are held. If they are gone, neither happens.
 import { BATCH_DEADLINE_MS, isOnlyLabel, QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { clusterIdOf, clusterKey } from '@tandem/records';

@@ -2,6 +2,7 @@ import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { clusterIdOf } from '@tandem/records';
 import { isUpKey } from '@tandem/remote-write';
 
+import type { ElectedState } from '../election/cluster-state.ts';
 import { runsOf } from '../output/bodies.ts';
 import type { OutputOptions } from '../output/deduped-output.ts';
 import type { ReplicaRecord } from '../replica-record.ts';
@@ -11,17 +12,16 @@ import type { SenderWatch } from './sender-watch.ts';
 export function checkTargets(
   { state, settings, watches }: OutputOptions & { readonly watches: ReadonlyMap<string, SenderWatch> },
   { record, headers }: ReplicaRecord,
-  elected: string,
+  { replica, replicas, silentMs }: ElectedState,
 ): void {
   const { pair, tenant, span, upSamples = 0, replicaLabel = state.activeSettings.current.replicaLabel } = headers;
   if (upSamples === 0 || pair === undefined || span === undefined) return;
   // In a backlog, the standby's samples can be minutes ahead of the elected replica's.
   if (headers.receivedAtMs - span.maxTimestampMs > QUEUES_APART_MS) return;
   const clusterId = clusterIdOf(tenant, pair.cluster);
-  const { reachedMs = -Infinity, silentMs = 0 } = state.elections.get(clusterId)?.replicas.inSlot(elected) ?? {};
   const runs = runsOf({ headers, value: record.value, replicaLabel }, settings);
   const upsThat = (haveEnded: boolean): number[] =>
     runs.keys.filter((key, run) => isUpKey(key) && (runs.scrapes[run]?.content === 'markers') === haveEnded);
-  const progress = { replica: elected, reachedMs, silentMs };
+  const progress = { replica, reachedMs: replicas.get(replica)?.reachedMs ?? -Infinity, silentMs };
   watches.get(clusterId)?.sentByStandby(pair.replica, { ups: upsThat(false), ended: upsThat(true) }, progress);
 }

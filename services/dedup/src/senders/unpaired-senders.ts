@@ -26,7 +26,7 @@ interface SenderEntry {
 
 type UnpairedStep = 'write' | 'none' | 'overlooked';
 
-/** Tracks a partition's unpaired senders by id (SPEC.md, "Senders"). It never affects the output. */
+/** Tracks a partition's unpaired senders by id (README.md, "Verdicts"). It never affects the output. */
 export class UnpairedSenders {
   readonly #senders = new Map<string, SenderEntry>();
 

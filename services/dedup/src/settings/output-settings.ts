@@ -1,24 +1,11 @@
 import { type Override, type OverrideScope, type SettingsOf, settingsResolver } from '../election/overrides.ts';
 
-/** Selects which `up` series is emitted for a filled target. */
-export type FillUp =
-  /** The elected replica's `up` is emitted, which is 0. */
-  | 'leader'
-  /** The standby's `up` replaces a 0, so it is 1 while either replica reaches the target. */
-  | 'any';
-
 export interface FillSettings {
   /** Whether scrapes that the elected replica misses are filled from a standby. */
   readonly enabled: boolean;
-  readonly up: FillUp;
-  /**
-   * Whether a standby may add a target that the elected replica does not have. It is absent unless the operator has set
-   * it, so older releases can read the rest.
-   */
-  readonly newTargets?: boolean;
 }
 
-export const DEFAULT_FILL_SETTINGS: FillSettings = { enabled: true, up: 'leader' };
+export const DEFAULT_FILL_SETTINGS: FillSettings = { enabled: true };
 
 /** The general fill settings and their overrides. */
 export interface FillChoices {

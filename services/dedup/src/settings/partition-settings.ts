@@ -10,14 +10,11 @@ export interface SettingsChange extends SettingsVersion {
   /** The instance whose configuration they came from. */
   readonly instance: string;
   readonly json: string;
-  /** The parsed document, or the previous settings if this version cannot read it. */
   readonly settings: DecisionSettings;
-  /** The reason why this version cannot read the document, if any. */
-  readonly problem?: string;
 }
 
 /** An instance's configuration as offered to a partition. */
-export type OfferedSettings = Omit<SettingsChange, 'fromOffset' | 'problem'>;
+export type OfferedSettings = Omit<SettingsChange, 'fromOffset'>;
 
 /** The configuration of this instance. */
 export interface ConfiguredSettings extends OfferedSettings {
@@ -25,8 +22,8 @@ export interface ConfiguredSettings extends OfferedSettings {
   readonly isReload: boolean;
 }
 
-/** Stored settings. If this version cannot read the document, `settings` holds the error message. */
-export type StoredSettings = Omit<SettingsChange, 'settings' | 'problem'> & {
+/** Stored settings. If the document is unreadable, `settings` holds the error message. */
+export type StoredSettings = Omit<SettingsChange, 'settings'> & {
   readonly settings: DecisionSettings | string;
 };
 
@@ -48,20 +45,12 @@ export class PartitionSettings {
   readonly #rules = new WeakMap<DecisionSettings, OutputRules>();
 
   /**
-   * An unreadable document from a later version is kept as is, and the previous settings apply instead.
-   *
    * @param stored the stored changes, oldest first, if any
    * @param initial the settings for a partition that has none
    */
-  constructor(stored: readonly StoredSettings[] | undefined, initial: SettingsChange) {
-    let { settings } = initial;
-    const changes = stored?.map((change): SettingsChange => {
-      if (typeof change.settings === 'string') return { ...change, settings, problem: change.settings };
-      ({ settings } = change);
-      return { ...change, settings };
-    }) ?? [initial];
-    this.newest = changes.pop() ?? { ...initial, problem: 'the active settings cannot be read' };
-    this.earlier = changes;
+  constructor(stored: readonly SettingsChange[] | undefined, initial: SettingsChange) {
+    this.newest = stored?.at(-1) ?? initial;
+    this.earlier = stored?.slice(0, -1) ?? [];
   }
 
   get current(): DecisionSettings {

@@ -19,7 +19,7 @@ export type SettingsOutcome =
   | 'older';
 
 /**
- * Decides whether offered settings replace the active ones (SPEC.md, "Settings"). The hash breaks ties.
+ * Decides whether offered settings replace the active ones (README.md). The hash breaks ties.
  *
  * @param nowMs the time of the offer, Unix ms
  */

@@ -15,7 +15,7 @@ import {
 } from '../election/settings.ts';
 import { writtenSection } from './keys.ts';
 import { labelNamesOf, labelProblems, refuseConflicts } from './labels.ts';
-import { type DedupSettings, DEFAULT_SEAM_WINDOW_MS } from './settings.ts';
+import type { DedupSettings } from './settings.ts';
 
 type Written = z.output<typeof writtenSection>;
 type Complete = Written & ReturnType<typeof labelNamesOf> & ReturnType<typeof updateTimeoutsOf>;
@@ -94,7 +94,7 @@ export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupE
     group: `${environment.prefix}dedup`,
     elections,
     overrides: electionOverrides(config),
-    fill: { enabled: config.fill, up: 'leader' },
+    fill: { enabled: config.fill },
     fillOverrides: config.overrides.flatMap(({ fill: enabled, ...own }) =>
       enabled === undefined ? [] : { ...scopeOf(own), settings: { enabled } },
     ),
@@ -108,7 +108,6 @@ export function dedupSettings(config: Readonly<DedupConfig>, environment: DedupE
     ...(config.names.clusters.length + config.names.labels.length > 0 && { roleOf: rolesOf(config.names) }),
     replicaLabel: config.replica_label,
     replayWindowMs: config.replay_window,
-    seamWindowMs: DEFAULT_SEAM_WINDOW_MS,
     commitIntervalMs: config.commit_interval,
     // Whoever has chosen an interval has chosen a delay.
     commitSpacingMs: config.commit_spacing ?? (config.commit_interval === 100 ? 500 : 0),

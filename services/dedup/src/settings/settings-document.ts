@@ -14,16 +14,14 @@ interface SettingsDocument {
 
 const ms = (): z.ZodInt => z.int().min(0);
 
-const learnedShape = z.strictObject({ leastMs: ms(), mostMs: ms() }).nullable();
+const learnedShape = z.object({ leastMs: ms(), mostMs: ms() }).nullable();
 
-const handoverShape = z.strictObject({
+const handoverShape = z.object({
   enabled: z.boolean(),
   margin: z.number(),
   evaluations: z.int().min(1),
   coolDownMs: ms(),
 });
-
-const NO_HANDOVER = { enabled: false, margin: 0.25, evaluations: 4, coolDownMs: 600_000 };
 
 const electionShape = {
   updateTimeoutMs: ms(),
@@ -32,16 +30,16 @@ const electionShape = {
   failoverSampleTimeoutMs: ms(),
   maxClusters: ms(),
   idleTimeoutMs: ms(),
-  forgetAfterMs: ms().default(0),
-  learned: learnedShape.default(null),
-  maxReplicas: z.int().min(1).default(16),
-  handover: handoverShape.default(NO_HANDOVER),
+  forgetAfterMs: ms(),
+  learned: learnedShape,
+  maxReplicas: z.int().min(1),
+  handover: handoverShape,
 } satisfies Record<keyof ElectionSettings, z.ZodType>;
 
-const overrideShape = z.strictObject({
+const overrideShape = z.object({
   tenant: z.string(),
   cluster: z.string().exactOptional(),
-  settings: z.strictObject({
+  settings: z.object({
     failoverTimeoutMs: ms().exactOptional(),
     failoverSampleTimeoutMs: ms().exactOptional(),
     learned: learnedShape.exactOptional(),
@@ -50,56 +48,42 @@ const overrideShape = z.strictObject({
   }),
 });
 
-const fillShape = z.strictObject({
-  enabled: z.boolean(),
-  up: z.enum(['leader', 'any']),
-  newTargets: z.boolean().exactOptional(),
-});
+const fillShape = z.object({ enabled: z.boolean() });
 
-const fillOverrideShape = z.strictObject({
+const fillOverrideShape = z.object({
   tenant: z.string(),
   cluster: z.string().exactOptional(),
-  settings: z.strictObject({
-    enabled: z.boolean().exactOptional(),
-    up: z.enum(['leader', 'any']).exactOptional(),
-    newTargets: z.boolean().exactOptional(),
-  }),
+  settings: z.object({ enabled: z.boolean().exactOptional() }),
 });
 
 const outOfOrderRule = z.enum(['drop', 'pass']);
 
-const outOfOrderShape = z.strictObject({
+const outOfOrderShape = z.object({
   rule: outOfOrderRule,
-  overrides: z.array(z.strictObject({ tenant: z.string(), cluster: z.string().exactOptional(), rule: outOfOrderRule })),
+  overrides: z.array(z.object({ tenant: z.string(), cluster: z.string().exactOptional(), rule: outOfOrderRule })),
 });
 
-/**
- * The schema rejects unknown keys, because this version could not honor them. Keys added later default to the behavior
- * from before they existed.
- */
-const documentShape = z.strictObject({
-  elections: z.strictObject(electionShape),
-  overrides: z.array(overrideShape).default([]),
+/** Unknown keys are ignored, because `commands` keeps past settings as they were written. */
+const documentShape = z.object({
+  elections: z.object(electionShape),
+  overrides: z.array(overrideShape),
   replicaLabel: z.string().min(1),
-  seamWindowMs: ms(),
-  isDefaultWindowChosen: z.literal(true).exactOptional(),
-  fill: fillShape.default({ enabled: false, up: 'leader' }),
-  fillOverrides: z.array(fillOverrideShape).default([]),
-  outOfOrder: outOfOrderShape.default({ rule: 'drop', overrides: [] }),
+  fill: fillShape,
+  fillOverrides: z.array(fillOverrideShape),
+  outOfOrder: outOfOrderShape,
 } satisfies Record<keyof DecisionSettings, z.ZodType>);
 
 /** Serializes the decision settings. Equal settings give identical bytes. */
 export function settingsDocument(settings: DecisionSettings): SettingsDocument {
-  const { elections, overrides = [], replicaLabel, seamWindowMs, fill = DEFAULT_FILL_SETTINGS } = settings;
-  const { fillOverrides = [], outOfOrder, isDefaultWindowChosen } = settings;
-  const base = { elections, overrides, replicaLabel, seamWindowMs };
-  const decisions: Record<keyof DecisionSettings, unknown> = {
-    ...base,
-    isDefaultWindowChosen,
-    fill,
-    fillOverrides,
+  const {
+    elections,
+    overrides = [],
+    replicaLabel,
+    fill = DEFAULT_FILL_SETTINGS,
+    fillOverrides = [],
     outOfOrder,
-  };
+  } = settings;
+  const decisions: Required<DecisionSettings> = { elections, overrides, replicaLabel, fill, fillOverrides, outOfOrder };
   const json = JSON.stringify(sorted(decisions));
   return { json, hash: createHash('sha256').update(json).digest('hex').slice(0, 16) };
 }

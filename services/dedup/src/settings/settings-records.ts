@@ -19,7 +19,7 @@ export function readOfferedSettings(record: LogRecord): SettingsChange | string 
 /**
  * Decodes the stored settings, oldest first. An unreadable record gives an empty list.
  *
- * @param onProblem called for an unreadable record and for each document that this version cannot apply
+ * @param onProblem called for an unreadable record and for each document that cannot be applied
  */
 export function decodeActiveSettings(
   record: Pick<LogRecord, 'value' | 'headers'>,
@@ -35,4 +35,14 @@ export function decodeActiveSettings(
     if (typeof settings === 'string') onProblem(settings);
     return { ...stored, settings };
   });
+}
+
+/** Returns the stored settings, oldest first, unless any of them is unreadable. */
+export function readActiveSettings(
+  record: Pick<LogRecord, 'value' | 'headers'>,
+  onProblem: (problem: string) => void,
+): readonly SettingsChange[] | undefined {
+  const stored = decodeActiveSettings(record, onProblem);
+  const isReadable = (change: StoredSettings): change is SettingsChange => typeof change.settings !== 'string';
+  return stored.length > 0 && stored.every(isReadable) ? stored : undefined;
 }

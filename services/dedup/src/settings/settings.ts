@@ -25,8 +25,8 @@ export function dedupTopics(prefix: string): DedupTopics {
 }
 
 /**
- * The settings that affect the output. They travel through the log and apply from their offset on (SPEC.md,
- * "Settings"). A new field must also be added to `settings-document.ts`.
+ * The settings that affect the output. They travel through the log and apply from their offset on
+ * (README.md). A new field must also be added to `settings-document.ts`.
  */
 export interface DecisionSettings extends FillChoices {
   readonly elections: ElectionSettings;
@@ -34,17 +34,6 @@ export interface DecisionSettings extends FillChoices {
   readonly outOfOrder: OutOfOrderSettings;
   /** The label removed from every HA series, unless its record names another. */
   readonly replicaLabel: string;
-  /** How far back a standby's scrapes may fill a hole. 0 turns the merge off. */
-  readonly seamWindowMs: number;
-  /** True if the operator has set `seam_window` to its default. Otherwise it is absent, so older releases can read the rest. */
-  readonly isDefaultWindowChosen?: true;
-}
-
-export const DEFAULT_SEAM_WINDOW_MS = 120_000;
-
-/** Checks whether the operator has set the window. Samples then wait that long for a standby, even for a silent one. */
-export function isWindowChosen({ seamWindowMs, isDefaultWindowChosen }: DecisionSettings): boolean {
-  return seamWindowMs !== DEFAULT_SEAM_WINDOW_MS || isDefaultWindowChosen === true;
 }
 
 /** The settings that are local to an instance. They do not affect the output. */

@@ -14,7 +14,7 @@ interface WithdrawalOptions {
 
 const LOOK_INTERVAL_MS = 2000;
 
-/** Replaces active settings that no running instance has any more, until the signal aborts (SPEC.md, "Settings"). */
+/** Replaces active settings that no running instance has any more, until the signal aborts (README.md). */
 export function withdrawAbandoned(options: WithdrawalOptions, signal: AbortSignal): Promise<void> {
   const { supervisor, logger, foreignHashes, isAbandoned, renew } = options;
   const task = { name: 'abandoned settings', problem: 'cannot see which settings other instances have', signal };

@@ -1,6 +1,7 @@
 import type { LogRecord } from '@tandem/log';
 import { type SamplesHeaders, shardId } from '@tandem/records';
 
+import type { GuestKeeper } from '../guests/guest-keeper.ts';
 import { type OffsetRange, readStream } from '../input/read-again.ts';
 import { hearShard, type Stream } from '../merge/stream.ts';
 import type { Trackers } from '../merge/trackers.ts';
@@ -30,6 +31,7 @@ interface FollowedShard {
 interface ShardFollowersOptions extends OutputOptions {
   readonly trackers: Trackers;
   readonly filter: RecordFilter;
+  readonly guests: GuestKeeper;
   /** Commits the output so far without the current record, and returns the transaction that follows. */
   readonly commitEarly: () => Promise<Transaction>;
 }
@@ -41,7 +43,7 @@ export function shardIdOf({ tenant, pair, shard }: SamplesHeaders): string | und
 
 /**
  * Processes the shards of spread clusters in one partition. Shards hold no elections. They follow the elector's
- * barriers, and each merges its own targets (SPEC.md, "Spread clusters").
+ * barriers, and each merges its own targets (README.md).
  */
 export class ShardFollowers {
   /** By stream id. */
@@ -68,7 +70,7 @@ export class ShardFollowers {
 
   /** Processes a record of a shard. Returns a promise only if it has to read the log. */
   process(entry: ReplicaRecord, transaction: Transaction): Promise<void> | undefined {
-    const { trackers, state } = this.#options;
+    const { trackers, guests, state } = this.#options;
     const { record, headers } = entry;
     const { tenant, pair, shard = 0 } = headers;
     const { cluster = '', replica = '' } = pair ?? {};
@@ -86,9 +88,14 @@ export class ShardFollowers {
     const isDue = nowMs - writtenAtMs >= state.activeSettings.current.elections.updateTimeoutMs;
     if (decision.state !== before || isDue) this.store(stream.id, record.offset, transaction);
     const position = { transaction, offset: record.offset, nowMs };
-    if (decision.verdict !== 'drop') return tracker.accept(entry, position);
-    transaction.tally.dropped(tallyKeyOf(record, headers), decision.reason, headers.samples);
+    if (decision.verdict !== 'drop') {
+      guests.hearElected(tracker, entry);
+      return tracker.accept(entry, position);
+    }
     tracker.drop(entry, position);
+    if (decision.reason === 'standby' && guests.mayLack(tracker, entry))
+      return guests.pass(entry, transaction, decision.state.epoch);
+    transaction.tally.dropped(tallyKeyOf(record, headers), decision.reason, headers.samples);
     if (decision.reason !== 'standby') followed.waitingSinceMs ??= record.timestampMs;
     return undefined;
   }

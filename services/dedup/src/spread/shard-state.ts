@@ -58,7 +58,7 @@ export type ShardDecision =
       readonly fromOffset?: number;
     };
 
-/** Applies the rules of SPEC.md, "Spread clusters", to one shard. The function is pure. */
+/** Applies the rules of README.md to one shard. The function is pure. */
 export function decideShard(state: ShardState, input: ShardInput): ShardDecision {
   if (input.kind === 'record') return judge(state, input);
   if (input.kind === 'forget') return forget(state, input.epoch);

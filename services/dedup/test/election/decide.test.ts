@@ -81,7 +81,7 @@ describe('decide', () => {
 
   test('tracks the standby’s latest record', () => {
     const { state } = decide(elected('a', 100), record('b', 101), SETTINGS);
-    expect(state?.replicas.slotted).toMatchObject([
+    expect(state?.replicas.all).toMatchObject([
       { replica: 'a', lastRecordMs: 100_000, highMs: 100_000 },
       { replica: 'b', lastRecordMs: 101_000, highMs: 101_000 },
     ]);
@@ -97,7 +97,7 @@ describe('decide', () => {
     expect(decide(state, record('further', 130.999), SETTINGS).state?.replicas.get('further')).toBeUndefined();
     const taken = decide(state, record('further', 131), SETTINGS);
     expect(taken).toMatchObject({ verdict: 'drop', reason: 'standby' });
-    const names = taken.state?.kind === 'elected' ? taken.state.replicas.slotted.map(({ replica }) => replica) : [];
+    const names = taken.state?.kind === 'elected' ? taken.state.replicas.all.map(({ replica }) => replica) : [];
     expect(names).toHaveLength(16);
     expect(names).not.toContain('r1');
   });
@@ -114,7 +114,7 @@ describe('decide', () => {
       }
     }
     expect(reasons).toEqual(new Set(['first-seen', 'elected', 'standby']));
-    expect(state?.kind === 'elected' ? state.replicas.slotted.length : 0).toBeLessThanOrEqual(16);
+    expect(state?.kind === 'elected' ? state.replicas.all.length : 0).toBeLessThanOrEqual(16);
   });
 
   test('a replica elected by an operator gets a slot even in a full cluster', () => {
@@ -122,7 +122,7 @@ describe('decide', () => {
     for (let i = 1; i < 16; i++) state = decide(state, record(`r${i}`, 100 + i), SETTINGS).state;
     state = applyOperatorCommand(state, { kind: 'failover', replica: 'named' }, 120_000).state;
     const { verdict, state: after } = decide(state, record('named', 121), SETTINGS);
-    const names = after?.kind === 'elected' ? after.replicas.slotted.map(({ replica }) => replica) : [];
+    const names = after?.kind === 'elected' ? after.replicas.all.map(({ replica }) => replica) : [];
     expect([verdict, names.length, names.includes('named'), names.includes('elected')]).toEqual([
       'accept',
       16,

@@ -159,7 +159,7 @@ describe('with a limit of two clusters', () => {
 
   test.each([
     ['guests leave both places to senders', 'x? y? a b c', ['c']],
-    ['senders leave room for guests, whose names are bounded too', 'a b x? y? z?', ['z?']],
+    ['senders leave room for any number of guests', 'a b x? y? z?', []],
     ['a name of guests takes a place once it has a sender', 'x? x a b', ['b']],
     ['a sender gets no third place under a name of guests', 'a b x? x x?', ['x']],
   ])('%s', (_, names, expected) => {

@@ -138,6 +138,5 @@ function epochOf(table: ElectionTable): number {
 }
 
 function withoutAnnouncement(table: ElectionTable): unknown {
-  const state = table.get('user/c');
-  return state && { ...restored(state), announcedAtMs: 0 };
+  return { ...table.get('user/c'), announcedAtMs: 0 };
 }

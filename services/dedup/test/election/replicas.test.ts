@@ -3,17 +3,18 @@ import { describe, expect, test } from '@jest/globals';
 import type { ClusterState } from '../../src/election/cluster-state.ts';
 import { ElectionTable } from '../../src/election/election-table.ts';
 import type { ReplicaLife } from '../../src/election/replica-life.ts';
-import { Replicas } from '../../src/election/replicas.ts';
 import { DEFAULT_ELECTION_SETTINGS } from '../../src/election/settings.ts';
 import { elections, recordsOf, type Sender, START_MS } from './senders.ts';
+import { restored } from './stored.ts';
 
-/** Returns the state after some seconds. */
+/** Returns the state after some seconds, which has to come back unchanged from `clusters`. */
 function stateAfter(senders: readonly Sender[], seconds: number, maxReplicas = 16): ClusterState {
   const table = new ElectionTable({ ...DEFAULT_ELECTION_SETTINGS, maxReplicas });
   elections(table, recordsOf(senders, seconds));
   table.advance(START_MS + seconds * 1000);
   const state = table.get('user/c');
   if (state === undefined) throw new Error('the cluster is unknown');
+  expect(restored(state).replicas).toEqual(state.replicas);
   return state;
 }
 
@@ -21,19 +22,9 @@ const names = (lives: readonly ReplicaLife[]): string => lives.map(({ replica })
 const sender = (replica: string, from: number, until = Infinity): Sender => ({ replica, every: 15, from, until });
 
 describe('the replicas of a cluster', () => {
-  test.each([
-    [1800, 'a b'],
-    [1900, 'a'],
-  ])('a dead standby keeps its slot, and after %i s the merge waits for: %s', (seconds, present) => {
-    const { replicas } = stateAfter([sender('a', 0), sender('b', 5, 60)], seconds);
-    expect([names(replicas.slotted), names(replicas.present)]).toEqual(['a b', present]);
-  });
-
-  test('the merge still waits for the backlog of an evicted standby, until that is gone', () => {
-    const senders = [sender('a', 0), sender('b', 5, 60), sender('c', 120)];
-    const { replicas } = stateAfter(senders, 300, 2);
-    expect([names(replicas.slotted), names(replicas.present)]).toEqual(['a c', 'a b c']);
-    expect(names(stateAfter(senders, 1900, 2).replicas.all)).toBe('a c');
+  test('a dead standby keeps its slot until another needs it', () => {
+    const senders = [sender('a', 0), sender('b', 5, 60), sender('c', 1900)];
+    expect([1900, 2000].map((seconds) => names(stateAfter(senders, seconds, 2).replicas.all))).toEqual(['a b', 'a c']);
   });
 
   test('a backlog frees the slot of a standby that had ended by the time of its samples', () => {
@@ -41,7 +32,7 @@ describe('the replicas of a cluster', () => {
     const table = new ElectionTable({ ...DEFAULT_ELECTION_SETTINGS, maxReplicas: 2 });
     const relayed = [...recordsOf(senders, 300)].map((record) => ({ ...record, timestampMs: START_MS + 3_600_000 }));
     elections(table, relayed);
-    expect(names(table.get('user/c')?.replicas.slotted ?? [])).toBe('a c');
+    expect(names(table.get('user/c')?.replicas.all ?? [])).toBe('a c');
   });
 
   test('pods with new names at each restart never keep a live one from being elected', () => {
@@ -49,21 +40,9 @@ describe('the replicas of a cluster', () => {
     expect(stateAfter([...restarts, sender('live', 60)], 150)).toMatchObject({ replica: 'live' });
   });
 
-  test('a vacancy keeps how far each replica has come, and nothing else', () => {
+  test('a vacancy forgets the replicas', () => {
     const pair = [sender('a', 0, 300), sender('b', 5, 300)];
-    expect(stateAfter(pair, 2400)).toMatchObject({ kind: 'vacant', replicas: { slotted: [] } });
-    const { replicas } = stateAfter([...pair, sender('a', 2400)], 2401);
-    expect(names(replicas.slotted)).toBe('a');
-    expect(replicas.present).toMatchObject([
-      { replica: 'a', pausesMs: [] },
-      { replica: 'b', reachedMs: START_MS + 289_000, silentMs: 15_000 },
-    ]);
-  });
-
-  test('a shard keeps its 16 newest replicas', () => {
-    const replicas = new Replicas();
-    for (let at = 10; at < 50; at++)
-      replicas.hear({ replica: `r${at}`, timestampMs: at, maxTimestampMs: at }, undefined);
-    expect([replicas.all.length, replicas.all[0]?.replica]).toEqual([16, 'r34']);
+    expect(stateAfter(pair, 2400)).toMatchObject({ kind: 'vacant', replicas: { all: [] } });
+    expect(stateAfter([...pair, sender('a', 2400)], 2401).replicas.all).toMatchObject([{ replica: 'a', pausesMs: [] }]);
   });
 });

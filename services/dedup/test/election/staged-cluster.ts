@@ -48,6 +48,7 @@ export function staged(sender: string, ...stages: readonly Stage[]): [ElectedSta
   };
   const names: readonly (keyof Stage)[] = stages.some(({ c }) => c !== undefined) ? ['a', 'b', 'c'] : ['a', 'b'];
   const healthy = { ...sentAgo(0), firstMs: 0, lastMs: NOW_MS, lagMs: 0, pausesMs: usually(10) };
+  const lives = names.map((name) => changed(name, Object.assign(new ReplicaLife(name), healthy)));
   const state: ElectedState = {
     kind: 'elected',
     epoch: 1,
@@ -61,7 +62,7 @@ export function staged(sender: string, ...stages: readonly Stage[]): [ElectedSta
     handedOverAtMs: null,
     pinned: false,
     fromTimestampMs: null,
-    replicas: new Replicas(names.map((name) => changed(name, Object.assign(new ReplicaLife(name), healthy)))),
+    replicas: new Replicas(lives.filter(({ lastRecordMs }) => lastRecordMs !== -Infinity)),
   };
   const record = { replica: sender, timestampMs: NOW_MS, minTimestampMs: NOW_MS, maxTimestampMs: NOW_MS };
   return [changed('state', state), changed('record', record), changed('settings', { ...DEFAULT_ELECTION_SETTINGS })];

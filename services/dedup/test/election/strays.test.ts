@@ -121,7 +121,7 @@ describe('a dead replica with stray series under its name', () => {
   test('scores 0 and was last heard at its last real request, for hours', () => {
     for (const seconds of [640, 4 * 3600]) {
       const { replicas, heardAtMs } = stateAfter(recordsOf([...dying(600), strays('a', 5, { from: 3 })], seconds));
-      expect(scoresOf(replicas.slotted, heardAtMs)('a')).toMatchObject({ score: 0, completeness: 0, lagMs: null });
+      expect(scoresOf(replicas.all, heardAtMs)('a')).toMatchObject({ score: 0, completeness: 0, lagMs: null });
       expect(replicas.get('a')?.lastRecordMs).toBe(START_MS + 600_000);
     }
   });
@@ -217,7 +217,7 @@ describe('a healthy pair', () => {
   test.each([130, 250])('is complete although a first request has only timestamps that are %i s old', (age) => {
     const first: Sender = { replica: 'a', every: 15, until: 1, lag: () => age };
     const { replicas, heardAtMs } = stateAfter(recordsOf([first, job('a', 15, 3, 100), job('b', 15, 6, 100)], 600));
-    expect(['a', 'b'].map((replica) => scoresOf(replicas.slotted, heardAtMs)(replica).completeness)).toEqual([
+    expect(['a', 'b'].map((replica) => scoresOf(replicas.all, heardAtMs)(replica).completeness)).toEqual([
       expect.closeTo(1, 1),
       expect.closeTo(1, 1),
     ]);

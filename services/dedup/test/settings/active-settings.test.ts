@@ -28,7 +28,7 @@ import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type TestRecord } from '../support/simulated-log.ts';
 
 /** Without fills, the output shows when the failover happens. */
-const NO_FILLS: DedupSettings = { ...SETTINGS, fill: { enabled: false, up: 'leader' } };
+const NO_FILLS: DedupSettings = { ...SETTINGS, fill: { enabled: false } };
 const QUICK: DedupSettings = { ...NO_FILLS, elections: { ...SETTINGS.elections, failoverTimeoutMs: 22_000 } };
 const SLOW: DedupSettings = { ...NO_FILLS, elections: { ...SETTINGS.elections, failoverTimeoutMs: 90_000 } };
 
@@ -204,45 +204,36 @@ describe('active settings', () => {
 
   test('invalid settings are rejected and the previous settings stay active', async () => {
     const storage = new SimulatedStorage();
-    const json = JSON.stringify({ ...JSON.parse(settingsDocument(SLOW).json), moon: 'full' });
+    const json = JSON.stringify({ ...JSON.parse(settingsDocument(SLOW).json), replicaLabel: 7 });
     const broken = offered(1, { json, hash: 'f'.repeat(16), readAtMs: T0 });
     await process(storage, [recordOf(request('a', 0)), broken, ...standby(5, 40)], QUICK);
     const [reject] = storage.records(TOPICS.rejects).map((record) => rejectRecord.decode(record));
-    expect(reject).toMatchObject({ value: { reason: 'bad-settings', detail: expect.stringContaining('moon') } });
+    expect(reject).toMatchObject({
+      value: { reason: 'bad-settings', detail: expect.stringContaining('replicaLabel') },
+    });
     expect(emitted(storage)).toContain('x@35');
   });
 
-  test('settings from a newer version are neither applied nor overwritten at startup', async () => {
+  test('unread settings with keys that have since gone are applied', async () => {
     const storage = new SimulatedStorage();
-    const json = JSON.stringify({ ...JSON.parse(settingsDocument(SLOW).json), moon: 'full' });
-    const later = { json, hash: 'f'.repeat(16), instance: 'later', fromOffset: 1, readAtMs: T0 - 2_000_000 };
-    const before = { ...settingsDocument(QUICK), instance: 'd0', fromOffset: 0, readAtMs: 1 };
-    storage.append(TOPICS.clusters, 0, [storedSettings([before, later])]);
-    const warnings: LogFields[] = [];
-    storage.append(TOPICS.samples, 0, [recordOf(request('a', 0)), ...standby(5, 40)]);
-    const [service, log] = instanceOn(storage, SLOW, warnings);
-    await runToEnd(storage, service, log);
-    expect(settingsInSamples(storage)).toEqual([]);
-    expect(emitted(storage)).toContain('x@35');
-    expect(warnings).toContainEqual(expect.objectContaining({ problem: expect.stringContaining('moon') }));
-    const [reloaded] = instanceOn(storage, SLOW);
-    await reloaded.start(new AbortController().signal);
-    reloaded.reload(SLOW);
-    await waitFor(() => settingsOutcomes(storage).length > 0, 'the reload to be applied');
-    await reloaded.stop();
-    expect(settingsOutcomes(storage)).toEqual([[hashOf(SLOW), 'applied', 9]]);
-    expect(storedHashes(storage)).toEqual([hashOf(QUICK), later.hash, hashOf(SLOW)]);
+    const gone = { seamWindowMs: 120_000, fill: { enabled: true, up: 'any' } };
+    const json = JSON.stringify({ ...JSON.parse(settingsDocument(SLOW).json), ...gone });
+    const hash = 'f'.repeat(16);
+    await process(
+      storage,
+      [recordOf(request('a', 0)), offered(1, { json, hash, readAtMs: T0 + 1000 }), ...standby(5, 40)],
+      QUICK,
+      () => T0,
+    );
+    expect(settingsOutcomes(storage).at(-1)).toEqual([hash, 'applied', 2]);
+    expect(emitted(storage)).toEqual(['x@0']);
   });
 
-  test('unreadable stored settings are not overwritten at startup', async () => {
+  test('unreadable stored settings give way to the configured ones', async () => {
     const storage = new SimulatedStorage();
     storage.append(TOPICS.clusters, 0, [{ ...storedSettings([]), value: Uint8Array.of(0xff) }]);
     await process(storage, [recordOf(request('a', 0))], QUICK);
-    expect([settingsOutcomes(storage), storage.records(TOPICS.clusters).filter(isSettingsRecord).length]).toEqual([
-      [],
-      1,
-    ]);
-    expect(emitted(storage)).toEqual(['x@0']);
+    expect([storedHashes(storage), emitted(storage)]).toEqual([[hashOf(QUICK)], ['x@0']]);
   });
 
   test('newer settings that no running instance has any more are withdrawn', async () => {

@@ -39,7 +39,6 @@ export const SETTINGS: DedupSettings = {
   watermark: { delayMs: 70_000, timeoutMs: 120_000 },
   replicaLabel: '__replica__',
   replayWindowMs: 60_000,
-  seamWindowMs: 120_000,
   commitIntervalMs: 1,
   commitSpacingMs: 0,
   commitBytes: 65_536,
@@ -69,6 +68,8 @@ export interface TestRequest {
   /** Whether its series have the cluster label without a replica label. */
   readonly isAgent?: boolean;
   readonly isGuest?: true;
+  /** The cluster whose sender has scraped the guests. */
+  readonly host?: string;
   readonly samples: readonly Sample[];
   readonly protocol?: BodyProtocol;
   /** The instance of all its series. Without it, each series is a target of its own. */
@@ -128,6 +129,7 @@ export function recordOf({ at, replica, replicaLabel, samples, ...more }: TestRe
       downTargets: [],
       upSamples: samples.filter(([name]) => isUp(name) || name === 'up').length,
       ...(replicaLabel === undefined ? {} : { replicaLabel }),
+      ...(more.host === undefined ? {} : { host: more.host }),
     }),
   };
 }

@@ -27,7 +27,6 @@ import {
   toCompact,
 } from '@tandem/remote-write';
 
-import { guestsWithTrueEnds, type ScrapedPart } from '../guest-ends.ts';
 import type { RequestPart } from '../guests.ts';
 import { type Refusal, type RefusalReason, refuse, toRefusal } from '../refusal.ts';
 import type { IngestSettings } from '../settings.ts';
@@ -106,8 +105,8 @@ export function planRecords(
   if (isWhole && request.body.length <= settings.maxRecordBytes) {
     const sent = withLabelsOf(summary, request);
     const part = withRuns(sent, { key, body: data, summary });
-    const isGuest = guestsAmong(request, [part]).has(part);
-    const whole = buildRecord(sent, data, buildHeaders(sent, part, { isGuest }, settings), key, settings);
+    const host = guestsAmong(request, [part]).get(part);
+    const whole = buildRecord(sent, data, buildHeaders(sent, part, { host }, settings), key, settings);
     return { ok: true, records: [whole], parts: [], names: namesOf([part]), summary, untouched: true };
   }
   return planSplit(request, data, summary, settings);
@@ -123,14 +122,13 @@ function withLabelsOf(
 
 /** What the whole request shows about the sender of one group. */
 interface Origin {
-  readonly isGuest: boolean;
-  readonly hasTrueEnds?: boolean;
+  /** The cluster whose sender has scraped its series, if they are guests. */
+  readonly host: string | undefined;
   readonly agent?: AgentHeaders | undefined;
 }
 
 /** A group with the targets of its samples. Only those of a pair are listed. */
 interface ListedGroup extends Group, RequestPart {
-  readonly runs: ScrapedPart['runs'];
   readonly headers: RunHeaders | undefined;
 }
 
@@ -138,16 +136,16 @@ function withRuns({ protocol, labels }: IncomingRequest, { key, body, summary }:
   const runs = key.kind === 'pair' ? targetRuns(protocol, body, labels.replicaLabel) : undefined;
   const headers = runs && formatRuns(runs, summary.minTimestampMs ?? 0);
   const samples = summary.samples + summary.histograms;
-  return { key, body, summary, samples, headers, runs: runs?.ok === true ? runs : { keys: [], scrapes: [] } };
+  return { key, body, summary, samples, headers, runs: runs?.ok === true ? runs : { keys: [] } };
 }
 
 /** A sender that its URL names has no guests. */
 function guestsAmong(
   { guests, tenant, named }: IncomingRequest,
   parts: readonly RequestPart[],
-): ReadonlySet<RequestPart> {
+): ReadonlyMap<RequestPart, string> {
   const found = guests?.among(tenant, parts);
-  return found === undefined || named.cluster !== undefined ? new Set() : found;
+  return found === undefined || named.cluster !== undefined ? new Map() : found;
 }
 
 function isTooLong(key: GroupKey): boolean {
@@ -192,12 +190,8 @@ function planSplit(
     return Object.assign(withRuns(sent, group), { agent, sent });
   });
   const guests = guestsAmong(request, groups);
-  const ended = guestsWithTrueEnds(
-    groups.filter((group) => guests.has(group)),
-    groups,
-  );
   for (const group of groups) {
-    const origin = { isGuest: guests.has(group), hasTrueEnds: ended.has(group), agent: group.agent };
+    const origin = { host: guests.get(group), agent: group.agent };
     const refusal = addGroup({ records, parts }, group.sent, group, origin, settings);
     if (refusal !== undefined) return refusal;
   }
@@ -314,7 +308,7 @@ function buildRecordKey(tenant: string, key: GroupKey): Uint8Array {
 function buildHeaders(
   { tenant, labels, protocol, receivedAtMs, isResuming, isFuture, counters }: IncomingRequest,
   { key, body: data, summary, headers: runHeaders }: ListedGroup,
-  { isGuest, hasTrueEnds, agent }: Origin,
+  { host, agent }: Origin,
   { roleOf }: PlanSettings,
 ): SamplesHeaders {
   const { minTimestampMs, maxTimestampMs, upSamples, downSamples } = summary;
@@ -329,12 +323,12 @@ function buildHeaders(
   if (isUnpaired(key)) Object.assign(headers, agent);
   if (key.kind === 'pair') {
     const { cluster, replica } = key;
-    headers.pair = isGuest ? { cluster, replica, isGuest } : { cluster, replica };
+    headers.pair = host === undefined ? { cluster, replica } : { cluster, replica, isGuest: true };
+    if (host !== undefined) headers.host = host;
     if (key.shard !== undefined) headers.shard = key.shard;
     if (isOnlyLabel(roleOf(cluster))) headers.isLabel = true;
     if (labels.defaults !== undefined) headers.replicaLabel = labels.replicaLabel;
     if (isResuming === true) headers.resumed = true;
-    if (hasTrueEnds === true) headers.trueEnds = true;
     Object.assign(headers, runHeaders);
     const listed = protocol === 'v1' ? counters?.headerOf(tenant, data) : undefined;
     if (listed !== undefined) headers.counters = listed;

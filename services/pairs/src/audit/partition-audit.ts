@@ -7,6 +7,7 @@ import { fingerprintOf, isFarAhead, type Label, SLOWEST_SCRAPE_MS } from '@tande
 import {
   bodyProtocolOf,
   CARRIED_KIND,
+  clusterIdOf,
   decodeDedupedHeaders,
   decodeSamplesHeaders,
   HEADER,
@@ -224,6 +225,11 @@ export class PartitionAudit {
   #addOutput(record: LogRecord): void {
     const isCarried = record.headers[HEADER.kind] === CARRIED_KIND;
     const decoded = isCarried || isBody(record.headers) ? decodeDedupedHeaders(record.headers) : undefined;
+    // A name without an election has its output under another key, and no elected replica to compare that with.
+    if (decoded?.ok === true && decoded.headers.epoch === 0) {
+      this.streams.delete(clusterIdOf(decoded.headers.tenant, decoded.headers.pair?.cluster ?? ''));
+      return;
+    }
     const stream = decoded?.ok === true ? this.#streamOf(record, decoded.headers) : undefined;
     if (decoded?.ok !== true || stream === undefined) return;
     if (!isCarried) stream.sourceOffset = Math.max(stream.sourceOffset, decoded.headers.sourceOffset);
@@ -233,7 +239,7 @@ export class PartitionAudit {
     this.#limitMemory();
   }
 
-  /** Guests belong to no stream, because they follow the election of the pair that sends them. */
+  /** Guests belong to no stream, because they may come from other replicas than the elected one. */
   #streamOf({ key: streamKey }: LogRecord, headers: Omit<SamplesHeaders, 'downTargets'>): StreamAudit | undefined {
     const { tenant, pair, shard = null, span } = headers;
     if (streamKey === null || pair === undefined || pair.isGuest === true || span === undefined) return undefined;

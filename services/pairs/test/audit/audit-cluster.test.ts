@@ -42,6 +42,10 @@ describe('a gap', () => {
   });
 });
 
+test('a name without an election is not judged', async () => {
+  expect(await audited(HOLE, (one) => onlyA(one).map((sent) => ({ ...sent, epoch: 0 })))).toEqual([]);
+});
+
 describe('the range', () => {
   test('selects faults by the arrival of the sample that proves them', async () => {
     const log = await logOf(losing(HOLE, 300, 330));

@@ -15,13 +15,15 @@ import { T0, TOPICS } from '../ha-log.ts';
 
 export interface DocumentOptions {
   readonly overrides?: readonly ElectionOverride[];
-  readonly fill?: { readonly enabled: boolean; readonly up: 'leader' | 'any' };
+  readonly fill?: { readonly enabled: boolean };
 }
 
 /** Builds a settings document on top of the defaults. */
 export function documentOf(elections: Partial<ElectionSettings>, options: DocumentOptions = {}): string {
+  const outOfOrder = { rule: 'drop', overrides: [] };
+  const rest = { overrides: [], replicaLabel: '__replica__', fill: { enabled: false }, fillOverrides: [], outOfOrder };
   const own = { elections: { ...DEFAULT_ELECTION_SETTINGS, ...elections }, ...options };
-  return JSON.stringify({ ...own, replicaLabel: '__replica__', seamWindowMs: 60_000 });
+  return JSON.stringify({ ...rest, ...own });
 }
 
 /** Builds a settings record for `samples` or `heartbeats`, or for `commands` if it has an outcome. */

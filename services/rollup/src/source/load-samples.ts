@@ -61,7 +61,14 @@ export function loadRecord(
     const ofKey = (): Heard => {
       const name = { tenant, cluster: isOwn ? pair.cluster : '' };
       const receivedAtMs = present.arrivalOf(Math.min(headers.receivedAtMs, record.timestampMs), maxTimestampMs);
-      const key = JSON.stringify([tenant, pair?.cluster ?? '', shard, ...(pair?.isGuest === true ? ['guests'] : [])]);
+      // The names that have no election share dedup's clock of the unpaired series, because nothing bounds their number.
+      const elected = headers.epoch === 0 ? undefined : pair;
+      const key = JSON.stringify([
+        tenant,
+        elected?.cluster ?? '',
+        shard,
+        ...(elected?.isGuest === true ? ['guests'] : []),
+      ]);
       // Prometheus backdates the markers of a removed target by two intervals, which says nothing about its queue.
       const isSlower =
         headers.behindMs === undefined && receivedAtMs - minTimestampMs > evaluator.senders.delayOf(key) + MARGIN_MS;

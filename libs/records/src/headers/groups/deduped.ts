@@ -6,8 +6,8 @@ export const DEDUPED_GROUPS = {
   source: group('A body in `deduped` or `rollups`', ['dedup', 'rollup'], {
     epoch: header(
       'epoch',
-      integerFrom(1),
-      'The epoch of the election that admitted it. It is set exactly when `cluster` is.',
+      integerFrom(0),
+      'The epoch of the election that admitted it, or 0 if its name has none. It is set exactly when `cluster` is.',
     ),
     sourcePartition: header('source-partition', NUMBER, 'The partition of the record that it was made from.'),
     sourceOffset: header('source-offset', NUMBER, 'The offset of that record. All parts of a split body share it.'),

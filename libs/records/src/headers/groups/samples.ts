@@ -57,20 +57,11 @@ export const SAMPLES_GROUPS = {
       FLAG,
       '`dedup.names` makes its cluster only a label. It is elected and merged as usual, but no sender of it is missed. Its heartbeats have this too.',
     ),
-    trueEnds: header(
-      'true-ends',
-      FLAG,
-      'Its series are guests, and the rest of their request shows that no failed scrape wrote their stale markers.',
-    ),
+    host: header('host', TEXT, 'The cluster whose sender has scraped its series, if they are guests.'),
     resumed: header(
       'resumed',
       FLAG,
       'Ingest started or recovered within 15 s, so other senders may not have retried yet.',
-    ),
-    unordered: header(
-      'unordered',
-      FLAG,
-      'The sender’s requests may overtake each other. Only earlier releases write it.',
     ),
     overLimit: header('over-limit', NUMBER, 'The samples that a series limit has removed from the body.'),
     targets: header(
