@@ -82,6 +82,14 @@ async function rejectedSamples(log: Log): Promise<number> {
   return count;
 }
 
+/** The ledger no longer counts these two figures of a switch, and the changelog names them. */
+function stillShown(reports: Recording['reports']): Recording['reports'] {
+  const text = JSON.stringify(reports, (key, value: unknown) =>
+    key === 'held' || key === 'widest_seam_seconds' ? undefined : value,
+  );
+  return JSON.parse(text) as Recording['reports'];
+}
+
 /** Each commit has a test file that calls this, so that the commits are tested side by side. */
 export function describeStoredData(commit: OldCommit): void {
   for (const log of LOGS) describeLog(commit, log);
@@ -197,7 +205,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
     });
 
     test('the election history, the ledger, the notification log and the rejects read the same', () => {
-      expect(reports).toMatchObject(old.reports);
+      expect(reports).toMatchObject(stillShown(old.reports));
     });
 
     test('elections and pins stay in force', async () => {
