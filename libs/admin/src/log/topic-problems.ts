@@ -12,7 +12,7 @@ import { formatSize } from '@tandem/runtime/config/size';
 import { firstFew } from '../text/words.ts';
 
 const UNFINISHED_RESTORE =
-  'if "tandem log restore" has created them, wait for it, or delete them and run it again if it was interrupted';
+  'if "tandem log restore" has created them, wait for it, or run it again if it was interrupted';
 
 /** One wrong setting is usually wrong in every topic. */
 const MAX_LISTED = 3;

@@ -78,7 +78,7 @@ async function prepareLayoutTopic({ driver, config }: MigrateOptions): Promise<v
   const isBeingFilled = (await driver.checkTopics(settings)).some(({ actual }) => actual === 'CreateTime');
   if (!isBeingFilled) return;
   throw CommandExit.failed(
-    `cannot migrate the log: "tandem log restore" seems to be filling its topics; wait for it, or delete them and run it again. If there was no restore, set message.timestamp.type=LogAppendTime on ${name} with "kafka-configs"`,
+    `cannot migrate the log: "tandem log restore" seems to be filling its topics; wait for it, or run it again. If there was no restore, set message.timestamp.type=LogAppendTime on ${name} with "kafka-configs"`,
   );
 }
 

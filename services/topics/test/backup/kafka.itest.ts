@@ -77,7 +77,7 @@ describeWith('a backup of Kafka', () => {
       deduped: await contents(log, `${own}deduped`, 0),
       elections: await contents(log, `${own}elections`, 0),
       windows: await contents(log, `${own}windows`, 0),
-      silences: (await contents(log, `${own}silences`, 0)).map(({ offset: _, ...rest }) => rest),
+      silences: (await contents(log, `${own}silences`, 0)).map((record) => ({ ...record, offset: 0 })),
       layout: (await contents(log, `${own}layout`, 0)).at(-1)?.value,
       start: (await log.bounds(`${own}samples`, 0)).start,
       secondDay: (await log.offsetAt(`${own}elections`, 0, BEGAN_MS + DAY_MS + 1)) > 3,
