@@ -36,18 +36,15 @@ export async function storeFirstLayout(
   const { prefix, firstSpread: spread = [], hasOtherAdmins = false } = options;
   const settings = topics.find(({ name }) => name === topicName(prefix, 'layout'));
   if (settings === undefined) return undefined;
-  const stored = await readLayout(log, settings.name);
-  if (stored !== undefined && !(await lacksPipeline(log, stored, topics, prefix))) return undefined;
+  // Another process may be creating the log. It stores the layout before any other topic, so the topics are counted first.
   const counts = new Map<string, number>();
   for (const { name } of topics) counts.set(name, await countPartitions(log, name));
-  // An attempt that was interrupted has left `layout`, and any other topic only after its record.
+  const stored = await readLayout(log, settings.name);
+  if (stored !== undefined && !(await lacksPipeline(log, stored, topics, prefix))) return undefined;
   const others = [...counts].filter(([name]) => name !== settings.name);
-  if (stored === undefined && (await hasAnyRecord(log, others))) {
-    // Another process may have created the log meanwhile.
-    if ((await readLayout(log, settings.name)) === undefined) throw withoutLayoutError(settings.name);
-    return undefined;
-  }
-  const existing = (id: TopicId): number | undefined => counts.get(topicName(prefix, id)) || undefined;
+  if (stored === undefined && (await hasAnyRecord(log, others))) throw withoutLayoutError(settings.name);
+  const present = new Map([...counts].filter(([, count]) => count > 0));
+  const existing = (id: TopicId): number | undefined => present.get(topicName(prefix, id));
   const partitions = existing('samples') ?? settings.partitions;
   const countOf = (id: TopicId): number => {
     const count = existing(id);

@@ -133,7 +133,10 @@ export class RepartitionedLog implements Log {
     const { topic, partition, from } = request;
     const compactedTo = (await this.#loadMap([topic]))?.compactedTo(topic, partition) ?? 0;
     const read = (range: ReadRequest): AsyncIterable<RecordBatch> => this.#readSegments(range);
-    if (from >= compactedTo) return yield* read(request);
+    if (from >= compactedTo) {
+      yield* read(request);
+      return;
+    }
     // A topic that was made anew or restored since the migration may be shorter.
     const { end } = await this.bounds(topic, partition);
     yield* withoutSuperseded(read, request, Math.min(compactedTo, end));

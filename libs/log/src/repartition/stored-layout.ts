@@ -126,9 +126,17 @@ export function withoutLayoutError(topic: string): LogError {
 
 function decode(topic: string, value: Uint8Array | null): LogLayout | undefined {
   if (value === null) return undefined;
-  const { format = 0, layout } = JSON.parse(new TextDecoder().decode(value)) as StoredLayout;
+  const { format = 0, layout } = parse(topic, value);
   if (format < FORMAT) throw earlierFormatError(topic);
   if (format === FORMAT) return layout;
   const problem = `a later release has taken it to format ${format}, and this one reads format ${FORMAT}`;
   throw new LogError('later-format', `cannot use the log: ${problem}. Upgrade Tandem, or restore a backup`);
+}
+
+function parse(topic: string, value: Uint8Array): StoredLayout {
+  try {
+    return { ...(JSON.parse(new TextDecoder().decode(value)) as StoredLayout) };
+  } catch (cause) {
+    throw new LogError('misconfigured', `cannot read the layout: the last record of "${topic}" is not JSON`, { cause });
+  }
 }

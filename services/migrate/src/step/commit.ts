@@ -20,12 +20,12 @@ export async function commitAll(
 ): Promise<void> {
   if (commits.length === 0) return;
   const due = new Map(commits.map((commit) => [partitionKey(commit), commit]));
-  const done = Promise.withResolvers<void>();
+  const done = Promise.withResolvers<undefined>();
   const onClaim = async (claim: Claim): Promise<void> => {
     const commit = due.get(partitionKey(claim));
     if (commit !== undefined) await claim.commit(commit.position, commit.outputs, commit.progress);
     due.delete(partitionKey(claim));
-    if (due.size === 0) done.resolve();
+    if (due.size === 0) done.resolve(undefined);
     await whenAborted(claim.signal);
   };
   // The driver claims the partition again after an outage. Other failures would repeat for ever.

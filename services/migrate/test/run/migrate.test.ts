@@ -69,7 +69,10 @@ test('of two migrations at a time, one does the work', async () => {
   const storage = new MemoryLogStorage();
   await new MemoryLog(storage).createTopics(TOPICS);
   let runs = 0;
-  const steps = step(() => Promise.resolve(void runs++));
+  const steps = step(() => {
+    runs++;
+    return Promise.resolve();
+  });
   await Promise.all([run(new MemoryLog(storage), { steps }), run(new MemoryLog(storage), { steps })]);
   expect(runs).toBe(1);
 });
@@ -91,7 +94,9 @@ describe('a process that runs', () => {
     const timer = setInterval(() => void beat(Buffer.of(1)), 50);
     try {
       await expect(run(log)).rejects.toThrow(`something still writes to tandem.${id}`);
-      const report = (text: string): void => void (text.startsWith('waiting') && clearInterval(timer));
+      const report = (text: string): void => {
+        if (text.startsWith('waiting')) clearInterval(timer);
+      };
       expect(await run(log, { waitMs: 3_600_000, quietMs: 400, report })).toBe('earlier');
     } finally {
       clearInterval(timer);
@@ -100,7 +105,9 @@ describe('a process that runs', () => {
 
   test('keeps the format from being stored if it starts meanwhile', async () => {
     const log = await logOf();
-    const steps = step(async () => void (await log.append([SAMPLE])));
+    const steps = step(async () => {
+      await log.append([SAMPLE]);
+    });
     await expect(run(log, { steps })).rejects.toThrow('something still writes to tandem.samples');
     expect(await layoutOf(log)).toBeUndefined();
   });

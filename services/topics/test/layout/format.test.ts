@@ -32,6 +32,12 @@ describe.each([
   });
 });
 
+test('a record of another program in the topic of the layout is named', async () => {
+  const log = await newLog();
+  await log.append([{ ...SILENCE, topic: topic('layout') }]);
+  await expect(withActiveLayout(log, CONFIG).checkTopics(TOPICS)).rejects.toThrow('"tandem.layout" is not JSON');
+});
+
 test('the stored layout has no "past" at its top, so that earlier releases refuse it', async () => {
   const record = await readLayoutRecord(await newLog(), topic('layout'));
   expect(Object.keys(JSON.parse(Buffer.from(record?.value ?? []).toString()) as object)).toEqual(['format', 'layout']);

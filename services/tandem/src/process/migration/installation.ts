@@ -42,5 +42,7 @@ async function deliver(
   const components = [...forwardParts(options).components, ...(await dedupParts(options)).components];
   const app = new App({ components, logger: logger.child({ component: 'process' }) });
   await app.start();
-  return async () => void (await app.stop());
+  return async () => {
+    await app.stop();
+  };
 }
