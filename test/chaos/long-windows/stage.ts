@@ -195,8 +195,10 @@ export class Stage {
 
   async #changeLayout(args: readonly string[], change: Partial<Omit<Destination, 'topic'>>): Promise<void> {
     const { backend, configFile } = this.pipeline;
-    await releaseTime(this.log, this.#samplesTopic, `${backend.prefix}dedup`);
-    const { exit, output } = await runTandem(['topics', ...args, `--config.file=${configFile}`], { cwd: backend.dir });
+    const [{ exit, output }] = await Promise.all([
+      runTandem(['topics', ...args, `--config.file=${configFile}`], { cwd: backend.dir }),
+      releaseTime(this.log, this.#samplesTopic, `${backend.prefix}dedup`),
+    ]);
     if (exit.code !== 0) throw new Error(`cannot change the layout: ${output}`);
     this.#layout = { ...this.#layout, ...change, version: this.#layout.version + 1 };
     await holdTime(this.log, this.#samplesTopic);

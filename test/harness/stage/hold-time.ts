@@ -2,9 +2,12 @@
 // `deduped` therefore leaves a record in `samples`, and runs no dedup.
 import type { Log } from '@tandem/log';
 import { whenAborted } from '@tandem/runtime/time';
-import { until } from '@tandem/testing';
+import { delay, until } from '@tandem/testing';
 
 import { committedOffsets, endOffsets } from './topics.ts';
+
+/** Rollup asks this rarely whether `samples` is sealed. */
+const RECEPTION_MS = 2000;
 
 /** Lets only the records in `deduped` move the time of rules. */
 export async function holdTime(log: Log, samples: string): Promise<void> {
@@ -13,8 +16,10 @@ export async function holdTime(log: Log, samples: string): Promise<void> {
   await log.append(Array.from({ length }, (_, partition) => ({ ...record, partition })));
 }
 
-/** Commits the end of `samples` for dedup's group, as a change of the layout requires. */
+/** Lets a change of the layout drain `samples`. It waits for the command's seal, which holds the time meanwhile. */
 export async function releaseTime(log: Log, samples: string, group: string): Promise<void> {
+  await until(() => log.isSealed(samples), { what: `the seal of ${samples}` });
+  await delay(RECEPTION_MS);
   const ends = await endOffsets(log, samples);
   const membership = await log.join({
     group,

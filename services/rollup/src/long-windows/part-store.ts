@@ -284,7 +284,7 @@ export class PartStore {
     const partitions = await log.partitions(topics.deduped);
     return ({ tenant, name }) => {
       const { cluster: stored, labels } = decodeName(name);
-      // A part from before `renew --by-cluster` names no cluster for a series without a replica.
+      // A part may name no cluster for a series without a replica. Its labels then tell the agent.
       const goesByLabel = stored === '' && part.stage === 'source' && byLabels !== undefined;
       const cluster = goesByLabel ? agentOfSeries(labels, clusterLabelOf(byLabels, tenant)) : stored;
       const owner =
