@@ -7,7 +7,12 @@ import { requires } from '@tandem/testing/suites';
 import { Findings } from '../harness/judge/findings.ts';
 import { auditDeduped, untilAudited } from '../harness/judge/log/audit-deduped.ts';
 import { auditDelivery, mostRequestsRepeated } from '../harness/judge/log/audit-delivery.ts';
-import { auditRollups, EVALUATION_INTERVAL_MS, rollupConfig } from '../harness/judge/log/audit-rollups.ts';
+import {
+  auditRollups,
+  EVALUATION_INTERVAL_MS,
+  QUERY_OFFSET_MS,
+  rollupConfig,
+} from '../harness/judge/log/audit-rollups.ts';
 import { auditSamples } from '../harness/judge/log/audit-samples.ts';
 import { type LogContents, readContents } from '../harness/judge/log/contents.ts';
 import { Load } from '../harness/load/load.ts';
@@ -160,7 +165,7 @@ export class ChaosRun {
     auditSamples(contents.samples, this.load.ledger, findings);
     auditDeduped(contents, failoverTimeout(this.options), findings);
     const elections = contents.elections.map(({ value }) => value);
-    const evaluations = this.fleet.of('rollup').length > 0 ? auditRollups(contents, findings) : 0;
+    const evaluations = this.fleet.of('rollup').length > 0 ? auditRollups(contents, findings, QUERY_OFFSET_MS) : 0;
     const { repeats } = auditDelivery(this.receiver.deliveries, forwarded(contents), findings);
     const repeatedRequests = mostRequestsRepeated(this.receiver.deliveries);
     for (const refusal of this.load.ledger.refusals) findings.add('refused', refusal);
@@ -178,7 +183,7 @@ export class ChaosRun {
 
   async #rolledUp(log: Log): Promise<void> {
     const progress = new RollupProgress(log, this.backend.prefix);
-    const dueMs = await progress.dueMs(EVALUATION_INTERVAL_MS);
+    const dueMs = (await progress.dueMs(EVALUATION_INTERVAL_MS)) - QUERY_OFFSET_MS;
     await until(async () => (await progress.recordedMs()) >= dueMs, {
       what: `the evaluation at ${dueMs} in rollups`,
       intervalMs: 100,

@@ -35,7 +35,7 @@ describe.each(testCases(1, GROWTHS))(
         config: `
 stream: { partitions: ${from} }
 dedup: { failover_timeout: 8s, update_timeout: 1s, update_timeout_jitter: 0s, watermark_delay: 10s, watermark_patience: 15s }
-rollup: { rule_files: ["${rules}"], evaluation_interval: 1s }
+rollup: { rule_files: ["${rules}"], evaluation_interval: 1s, query_offset: 5s }
 ${forwardTo({ recorder: target })}
 `,
       });

@@ -7,6 +7,8 @@ import type { LogContents } from './contents.ts';
 
 /** This is the shortest allowed interval, so that every fault hits an evaluation. */
 export const EVALUATION_INTERVAL_MS = 1000;
+/** On a busy machine the first samples of a cluster take seconds, and nothing else lets a rule wait for those. */
+export const QUERY_OFFSET_MS = 5000;
 /** A partition's new owner must rebuild this whole window. */
 const WINDOW_MS = 30_000;
 /** A watermark may wait two minutes for a silent cluster or a hole, and trails the samples by its delay. */
@@ -25,7 +27,7 @@ export const CHAOS_GROUP = { name: 'chaos', rules: Object.entries(RULES).map(([r
 /** Writes the rule file and returns the `rollup` section that uses it. */
 export function rollupConfig(dir: string): string {
   const file = join(dir, 'rules.yml');
-  writeFileSync(file, JSON.stringify({ groups: [CHAOS_GROUP] }));
+  writeFileSync(file, JSON.stringify({ groups: [{ ...CHAOS_GROUP, query_offset: `${QUERY_OFFSET_MS}ms` }] }));
   return `rollup: { rule_files: [${JSON.stringify(file)}], evaluation_interval: ${EVALUATION_INTERVAL_MS}ms }\n`;
 }
 
@@ -34,35 +36,41 @@ type RecordedValues = Map<string, number[]>;
 
 /**
  * Checks that each evaluation is in `rollups` once, with the value of an undisturbed run, starting at the first one
- * that all partitions have. Returns the number of evaluations.
+ * that all partitions have. One that no watermark has made due may be missing, but not wrong. Returns the number of
+ * evaluations.
  */
 export function auditRollups(
   { rollups, ...source }: Pick<LogContents, 'deduped' | 'watermarks' | 'rollups'>,
   findings: Findings,
+  queryOffsetMs = 0,
 ): number {
   const fromMs = firstOfAll(rollups);
-  const all = [...expectedRollups(source)];
-  const expected = all.filter(([timeMs]) => timeMs >= fromMs);
-  findings.excuses.add('an evaluation before the first that all partitions have', all.length - expected.length);
-  auditEnd(source.deduped, all.at(-1)?.[0] ?? -Infinity, findings);
+  const { evaluations, dueMs } = expectedRollups(source, queryOffsetMs);
+  const expected = [...evaluations].filter(([timeMs]) => timeMs >= fromMs);
+  const early = evaluations.size - expected.length;
+  findings.excuses.add('an evaluation before the first that all partitions have', early);
+  auditEnd(newestOf(source.deduped) - dueMs, findings);
   const recorded = recordedFrom(rollups, fromMs);
+  const audited = new Set(expected.flatMap(([timeMs]) => (timeMs <= dueMs ? [timeMs] : [])));
   for (const [timeMs, values] of expected) {
     for (const [series, value] of values) {
       const key = `${series}@${timeMs}`;
+      if (timeMs > dueMs && !recorded.has(key)) continue;
       auditValues(key, value, recorded.get(key) ?? [], findings);
       recorded.delete(key);
+      audited.add(timeMs);
     }
   }
   for (const key of recorded.keys()) findings.add('unexpected evaluation in rollups', key);
-  return expected.length;
+  return audited.size;
+}
+
+function newestOf(deduped: LogContents['deduped']): number {
+  return deduped.flatMap(({ samples }) => samples).reduce((most, { timestampMs }) => Math.max(most, timestampMs), 0);
 }
 
 /** Tandem's own watermarks say which evaluations are due, so they must keep up with the samples. */
-function auditEnd(deduped: LogContents['deduped'], lastMs: number, findings: Findings): void {
-  const newestMs = deduped
-    .flatMap(({ samples }) => samples)
-    .reduce((most, { timestampMs }) => Math.max(most, timestampMs), 0);
-  const behindMs = newestMs - lastMs;
+function auditEnd(behindMs: number, findings: Findings): void {
   if (behindMs > MOST_BEHIND_MS) findings.add('evaluations stop while samples go on', `${behindMs} ms before the end`);
   else findings.excuses.add('an evaluation after the last watermark', Math.floor(behindMs / EVALUATION_INTERVAL_MS));
 }
@@ -100,10 +108,20 @@ interface Sums {
 }
 type SumsByCluster = ReadonlyMap<string, Sums>;
 
-/** Computes from `deduped` the evaluations of an undisturbed run, by timestamp. */
-function expectedRollups(contents: Pick<LogContents, 'deduped' | 'watermarks'>): ReadonlyMap<number, Evaluation> {
+type Source = Pick<LogContents, 'deduped' | 'watermarks'>;
+
+interface Evaluations<Value> {
+  /** By timestamp, up to the first one after the newest sample. */
+  readonly evaluations: ReadonlyMap<number, Value>;
+  /** The last one that a watermark has made due. */
+  readonly dueMs: number;
+}
+
+/** Computes from `deduped` the evaluations of an undisturbed run. */
+function expectedRollups(contents: Source, queryOffsetMs: number): Evaluations<Evaluation> {
   const partitions = [...new Set(contents.watermarks.map(({ partition }) => partition))];
-  const [first, ...others] = partitions.map((partition) => sumsOf(contents, partition));
+  const all = partitions.map((partition) => sumsOf(contents, partition, queryOffsetMs));
+  const [first, ...others] = all.map(({ evaluations }) => evaluations);
   const expected = new Map<number, Evaluation>();
   let before: Evaluation = new Map();
   for (const [timeMs, sums] of first ?? []) {
@@ -115,14 +133,11 @@ function expectedRollups(contents: Pick<LogContents, 'deduped' | 'watermarks'>):
     expected.set(timeMs, values);
     before = values;
   }
-  return expected;
+  return { evaluations: expected, dueMs: all.length === 0 ? -Infinity : Math.min(...all.map(({ dueMs }) => dueMs)) };
 }
 
-/** Returns a partition's sums for each evaluation, over the samples before the watermark that makes it due. */
-function sumsOf(
-  { deduped, watermarks }: Pick<LogContents, 'deduped' | 'watermarks'>,
-  partition: number,
-): Map<number, SumsByCluster> {
+/** Returns a partition's sums for each evaluation, over the samples before the watermark that makes it due, or all. */
+function sumsOf({ deduped, watermarks }: Source, partition: number, queryOffsetMs: number): Evaluations<SumsByCluster> {
   const given = new Map<number, SumsByCluster>();
   const series = new Map<string, TracedSample[]>();
   const records = deduped.filter((record) => record.partition === partition).values();
@@ -131,14 +146,19 @@ function sumsOf(
   for (const { offset, watermarkMs } of watermarks.filter((one) => one.partition === partition)) {
     for (; record.done !== true && record.value.offset < offset; record = records.next())
       keep(record.value.samples, series);
-    const dueMs = Math.floor(watermarkMs / EVALUATION_INTERVAL_MS) * EVALUATION_INTERVAL_MS;
+    const dueMs = Math.floor((watermarkMs - queryOffsetMs) / EVALUATION_INTERVAL_MS) * EVALUATION_INTERVAL_MS;
     // Evaluations start after the first watermark.
     lastMs ??= dueMs;
     for (; lastMs < dueMs; lastMs += EVALUATION_INTERVAL_MS) {
       given.set(lastMs + EVALUATION_INTERVAL_MS, sumAt(lastMs + EVALUATION_INTERVAL_MS, series));
     }
   }
-  return given;
+  const dueMs = lastMs ?? -Infinity;
+  for (; record.done !== true; record = records.next()) keep(record.value.samples, series);
+  const newestMs = newestOf(deduped);
+  for (let timeMs = lastMs ?? Infinity; timeMs < newestMs; timeMs += EVALUATION_INTERVAL_MS)
+    given.set(timeMs + EVALUATION_INTERVAL_MS, sumAt(timeMs + EVALUATION_INTERVAL_MS, series));
+  return { evaluations: given, dueMs };
 }
 
 function keep(samples: readonly TracedSample[], series: Map<string, TracedSample[]>): void {

@@ -72,9 +72,17 @@ describe('the audit of rollups', () => {
       '2',
       'evaluation more than once in rollups',
     ]);
-    expect(findingsOf([...FIRST, ...SECOND, ...evaluation(3000, 20, 2)])).toEqual([
+    expect(findingsOf([...FIRST, ...SECOND, ...evaluation(4000, 30, 3)])).toEqual([
       '2',
       'unexpected evaluation in rollups',
+    ]);
+  });
+
+  test('checks an evaluation that runs ahead of the watermark against all samples', () => {
+    expect(findingsOf([...FIRST, ...SECOND, ...evaluation(3000, 30, 3)])).toEqual(['3']);
+    expect(findingsOf([...FIRST, ...SECOND, ...evaluation(3000, 20, 2)])).toEqual([
+      '3',
+      'evaluation with a wrong value',
     ]);
   });
 
