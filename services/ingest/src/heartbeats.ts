@@ -10,11 +10,6 @@ import type { IngestSettings } from './settings.ts';
 export const HEARTBEAT_INTERVAL_MS = 1000;
 /** Maximum replicas per heartbeat interval. Samples of further replicas are still appended. */
 export const MAX_TALLIES = 1024;
-/**
- * Requests remembered per replica. Each shard of a Prometheus queue retries before it sends anything new, and a queue
- * has at most 50 shards by default.
- */
-const REMEMBERED = 64;
 
 interface HeartbeatOptions {
   readonly log: RecordAppender & Pick<RecordReader, 'partitions'>;
@@ -36,16 +31,14 @@ type Tally = Writable<Omit<Heartbeat, 'shards' | 'perShard'>> & {
  * these heartbeats.
  *
  * Memory is bounded by one tally per replica and one pending batch. A failed batch is resent unchanged before newer
- * heartbeats, so dedup can recognise duplicates and count them once. If the process is killed, unreported samples are
- * still in the log, and the replica only looks silent until its next heartbeat.
+ * heartbeats. If the process is killed, unreported samples are still in the log, and the replica only looks silent until
+ * its next heartbeat.
  */
 export class Heartbeats implements Component {
   readonly name = 'heartbeats';
   readonly #options: HeartbeatOptions;
   readonly #logger: Logger;
   readonly #tallies = new Map<string, Tally>();
-  /** The digests of each replica's newest requests. At capacity, the oldest replica is evicted. */
-  readonly #digests = new Map<string, number[]>();
   /** Heartbeats whose append has not been acknowledged. */
   #pending: readonly OutgoingRecord[] = [];
   readonly #stopped = new AbortController();
@@ -58,20 +51,13 @@ export class Heartbeats implements Component {
 
   /** Counts the shard records of a request that has been appended. */
   observe(parts: readonly Part[]): void {
-    const byReplica = new Map<string, Part[]>();
-    for (const part of parts) {
-      const { tenant, pair, shard } = part.headers;
+    for (const { headers } of parts) {
+      const { tenant, pair, shard } = headers;
       if (shard === undefined) continue;
       const name = JSON.stringify([tenant, pair?.cluster, pair?.replica, pair?.isGuest]);
-      if (byReplica.get(name)?.push(part) === undefined) byReplica.set(name, [part]);
-    }
-    for (const [name, own] of byReplica) {
-      const isResent = this.#isResent(name, digestOf(own));
-      for (const { headers } of own) {
-        if (this.#tallies.has(name) || this.#tallies.size < MAX_TALLIES) {
-          this.#tallies.set(name, count(headers, isResent, this.#tallies.get(name)));
-        } else this.#options.metrics.heartbeats.inc({ outcome: 'dropped' });
-      }
+      if (this.#tallies.has(name) || this.#tallies.size < MAX_TALLIES) {
+        this.#tallies.set(name, count(headers, this.#tallies.get(name)));
+      } else this.#options.metrics.heartbeats.inc({ outcome: 'dropped' });
     }
   }
 
@@ -85,16 +71,6 @@ export class Heartbeats implements Component {
     this.#stopped.abort();
     await this.#running;
     await this.#flush();
-  }
-
-  /** Checks whether a request was resent after a lost response, and remembers it if not. */
-  #isResent(name: string, digest: number): boolean {
-    const digests = this.#digests.get(name) ?? [];
-    if (digests.includes(digest)) return true;
-    if (digests.push(digest) > REMEMBERED) digests.shift();
-    const [oldest = ''] = this.#digests.set(name, digests).keys();
-    if (this.#digests.size > MAX_TALLIES) this.#digests.delete(oldest);
-    return false;
   }
 
   async #flush(): Promise<void> {
@@ -134,7 +110,7 @@ export class Heartbeats implements Component {
 }
 
 /** Adds a record to a tally. A resent one only extends the time ranges, so that it counts once towards the health. */
-function count(headers: SamplesHeaders, isResent: boolean, tally = emptyTally(headers)): Tally {
+function count(headers: SamplesHeaders, tally = emptyTally(headers)): Tally {
   const { span, receivedAtMs, samples, upSamples = 0, downSamples = 0, shard = 0 } = headers;
   if (span !== undefined) {
     tally.minTimestampMs = Math.min(tally.minTimestampMs ?? Infinity, span.minTimestampMs);
@@ -142,7 +118,6 @@ function count(headers: SamplesHeaders, isResent: boolean, tally = emptyTally(he
   }
   tally.receivedFromMs = Math.min(tally.receivedFromMs, receivedAtMs);
   tally.receivedUntilMs = Math.max(tally.receivedUntilMs, receivedAtMs);
-  if (isResent) return tally;
   tally.samples += samples;
   tally.upSamples += upSamples;
   tally.downSamples += downSamples;
@@ -167,18 +142,4 @@ function emptyTally({ tenant, pair, isLabel }: SamplesHeaders): Tally {
     perShard: [],
     ...times,
   };
-}
-
-/** Returns a 32-bit FNV-1a digest of the records' descriptions. */
-function digestOf(records: readonly Part[]): number {
-  let digest = 0x811c9dc5;
-  for (const { headers, sizeBytes } of records) {
-    const { shard = 0, samples, span } = headers;
-    const { minTimestampMs = 0, maxTimestampMs = 0 } = span ?? {};
-    for (const word of [shard, samples, sizeBytes, minTimestampMs, minTimestampMs / 2 ** 32, maxTimestampMs]) {
-      digest = Math.imul(digest ^ word, 0x01000193);
-      digest ^= digest >>> 15;
-    }
-  }
-  return digest;
 }

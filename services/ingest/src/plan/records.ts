@@ -47,8 +47,6 @@ export interface PlanSettings extends IngestSettings {
 /** Describes one planned record. */
 export interface Part {
   readonly headers: SamplesHeaders;
-  /** Size of the body as a snappy block. */
-  readonly sizeBytes: number;
 }
 
 /** A value of the cluster label that a request has. It is empty for series without one. */
@@ -239,7 +237,7 @@ function addGroup(
   if (body.length <= settings.maxRecordBytes) {
     const headers = buildHeaders(request, group, origin, settings);
     records.push(buildRecord({ ...request, body }, group.body, headers, group.key, settings));
-    parts.push({ headers, sizeBytes: body.length });
+    parts.push({ headers });
     return undefined;
   }
   // Aim below the limit using this body's compression ratio. Parts that are still too large are split again.

@@ -310,23 +310,6 @@ describe('heartbeats', () => {
     expect(next).not.toEqual(again);
   });
 
-  it('count a resent request once but mark its replica as seen', async () => {
-    const { heartbeats, log, tick } = setup();
-    heartbeats.observe(planned(seriesOf('a'), 'v1', T0).parts);
-    heartbeats.observe(planned(seriesOf('b'), 'v1', T0).parts);
-    await tick();
-    heartbeats.observe(planned(seriesOf('a'), 'v1', T0 + 1500).parts);
-    await tick();
-    const reported = log.heartbeats.map(({ replica, samples, perShard }) => [replica, samples, perShard.length]);
-    expect(reported).toEqual([
-      ['a', 40, 4],
-      ['b', 40, 4],
-      ['a', 0, 0],
-    ]);
-    const span = { minTimestampMs: T0, maxTimestampMs: T0 + 39 };
-    expect(log.heartbeats[2]).toMatchObject({ ...span, receivedUntilMs: T0 + 1500 });
-  });
-
   it('cover a limited number of replicas per second', async () => {
     const { heartbeats, log, tick, metrics } = setup();
     for (let replica = 0; replica <= MAX_TALLIES; replica++) {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 
 import { expectRight } from './expected.ts';
-import { batched, EVERY, pair, stageOf, stalled, targets, within, XS, YS } from './pairs.ts';
+import { batched, EVERY, pair, stageOf, stalled, targets, within, YS } from './pairs.ts';
 import { type Queue, requestsOf, type Target } from './senders.ts';
 import { Stage } from './stage.ts';
 
