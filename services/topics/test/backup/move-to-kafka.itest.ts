@@ -96,9 +96,9 @@ describeWith('an embedded log that has lost its oldest records and has grown', (
     server = await acquireKafka();
     to = await openKafka();
     const young = await openEmbeddedLog({ path: join(folder.path, 'young') });
-    await young.createTopics(topicSettings({ prefix: PREFIX, partitions: 2 }));
+    await withActiveLayout(young, CONFIG).createTopics(topicSettings({ prefix: PREFIX, partitions: 2 }));
     for (const id of ['deduped', 'windows'] as const) await append(young, topic(id), 1, 'x', 'y', 'z');
-    await young.backup(join(folder.path, 'log'), { without: () => true });
+    await young.backup(join(folder.path, 'log'), { without: (name) => name !== topic('layout') });
     await young.close();
 
     const log = await openEmbeddedLog({ path: join(folder.path, 'log') });
