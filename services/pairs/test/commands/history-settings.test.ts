@@ -99,7 +99,7 @@ describe('settings changes in tandem ha history', () => {
       0,
       first,
       settingsOutput(timeout(30, { overrides: [others] }), { ...note, fromOffset: 10 }),
-      settingsOutput(timeout(30, { overrides: [learned], fill: { enabled: true, up: 'any' } }), {
+      settingsOutput(timeout(30, { overrides: [learned], fill: { enabled: true } }), {
         ...note,
         fromOffset: 20,
       }),
