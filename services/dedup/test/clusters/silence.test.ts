@@ -81,9 +81,9 @@ class Site {
     }
   }
 
-  /** Appends a scrape of a standby, for which holes of the elected replica then wait. */
-  async sendStandby(cluster: string): Promise<void> {
-    const record = recordOf({ at: this.second, cluster, replica: 'b', samples: [['x', this.second]] });
+  /** Appends a late scrape behind a hole, which waits for the requests that it may have overtaken. */
+  async sendLate(cluster: string, second: number): Promise<void> {
+    const record = recordOf({ at: this.second, cluster, replica: 'a', samples: [['x', second]] });
     await this.#log.append([{ ...record, topic: TOPICS.samples, partition: 0 }]);
   }
 
@@ -188,10 +188,9 @@ test('no cluster is silent while Tandem cannot receive, although dedup moves log
   site.intervals.set('eu', 5);
   await site.start();
   await site.passTo(80);
-  await site.sendStandby('eu');
-  site.intervals.set('eu', 100);
-  await site.passTo(100);
   site.intervals.clear();
+  await site.passTo(105);
+  await site.sendLate('eu', 89);
   site.isReceiving = false;
   await site.passTo(300);
   expect((await site.read(TOPICS.samples)).filter(isClockTick).length).toBeGreaterThan(2);

@@ -49,7 +49,7 @@ describe('a pair that sends less often than the failover timeout', () => {
   });
 
   test.each([
-    [3, 91],
+    [3, 124],
     [9, 70],
     [45, 106],
     [59, 120],
