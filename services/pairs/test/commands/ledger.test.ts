@@ -84,7 +84,7 @@ describe('tandem ha ledger', () => {
 
   test('shows the counts of each failover', async () => {
     const elected = { epoch: 2, replica: 'b', previousReplica: 'a', previousReceivedAtMs: T0, reason: 'failover' };
-    const { ledger, table } = await ledgerOf([
+    const { ledger } = await ledgerOf([
       electionOutput({ ...elected, electedAtMs: T0 + MINUTE }),
       written({ replica: 'b', epoch: 2, emitted: 6, caughtUp: 5, markers: 1 }, 100),
     ]);
