@@ -26,6 +26,8 @@ const SINCE = {
   heldWork: '5a7df2f6',
   /** Rules on each tenant's own clock, tenants' rule files, aggregates, and a target's tenants from a label. */
   ownClocks: '7b0213ac',
+  /** A record of samples names its scrape targets in a header. */
+  targetsHeader: '7b0213ac',
   /** The log remembers retired clusters, renamed targets, edited rules and the sizes of long windows. */
   changes: 'e9a8ea2f',
   /** Forward computes the aggregates, at today's dates and by default once for each scrape. */
