@@ -52,7 +52,8 @@ function convertCluster(old: OldCluster, { headers, timestampMs }: LogRecord, he
   const lastTarget = numberIn(headers, 'witness');
   const unheardMs = numberIn(headers, 'unheard-ms');
   // Formats 1 to 4 took an exporter's label for a cluster. If this is a real one, its next record says so.
-  const mayBeLabel = old.replica !== null && [ownMs, upAtMs, lastTarget, unheardMs].every((fact) => fact === null);
+  const isUnproven = [ownMs, upAtMs, lastTarget, unheardMs].every((fact) => fact === null);
+  const mayBeLabel = old.replica !== null && !old.pinned && isUnproven;
   const sinceMs = Math.min(heardAtMs, ...old.replicas.map(({ lastRecordMs }) => lastRecordMs));
   const times = { sinceMs, heldFromMs: heardAtMs - heldMs, electedAtMs: old.electedAtMs };
   return clusterRecord.encode({

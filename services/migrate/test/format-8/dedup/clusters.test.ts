@@ -128,7 +128,13 @@ describe('a cluster', () => {
     [true, 'was silent in such a release', { 'unheard-ms': '61000' }],
     [true, 'was no guest for a later release', { witness: '8' }],
   ])('without up has senders (%s) if it %s', async (hasSenders, _name, headers) => {
-    expect(await clusterFrom(oldCluster(withHealth({ upSamples: 0 }), headers))).toMatchObject({ hasSenders });
+    const unpinned = { ...withHealth({ upSamples: 0 }), pinned: false };
+    expect(await clusterFrom(oldCluster(unpinned, headers))).toMatchObject({ hasSenders });
+  });
+
+  test('without up is no label if an operator has pinned it', async () => {
+    const pinned = { ...withHealth({ upSamples: 0 }), pinned: true };
+    expect(await clusterFrom(oldCluster(pinned))).toMatchObject({ hasSenders: true });
   });
 
   test('is checked for waiting samples as far back as its seam_window reached', async () => {
