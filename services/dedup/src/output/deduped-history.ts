@@ -87,7 +87,9 @@ export class DedupedHistory {
     const { from, end, floorMs, last } = await this.#rangeSince(sinceMs);
     const watermark = new Watermark(this.#context.settings.watermark, -Infinity);
     const index = new SeriesIndex(floorMs);
-    const passed = new PassedRecords();
+    const earlier = passedSinceMs <= floorMs ? await this.#rangeSince(passedSinceMs) : { from };
+    const { start } = await this.#context.reader.bounds(this.#source.topic, this.#source.partition);
+    const passed = new PassedRecords(start > 0 && earlier.from <= start);
     let highTimestampMs = floorMs;
     let aheadMs = -Infinity;
     const visit: Visitor<LogRecord> = (record, headers, key) => {
@@ -106,10 +108,7 @@ export class DedupedHistory {
       if (note.agentUntilMs === undefined) watermark.endClock(key, note.agent);
       else watermark.recall(key, note, record.timestampMs);
     };
-    if (passedSinceMs <= floorMs) {
-      const earlier = await this.#rangeSince(passedSinceMs);
-      await this.#scan(earlier.from, from, (_record, headers) => passed.add(headers));
-    }
+    await this.#scan(earlier.from, from, (_record, headers) => passed.add(headers));
     await this.#scan(from, end, visit, visitNote);
     watermark.recallWritten(watermarkOf(last?.headers ?? {}) ?? -Infinity);
     let readUntil = end;

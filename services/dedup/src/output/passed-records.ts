@@ -5,7 +5,12 @@ import type { ReplicaRecord } from '../replica-record.ts';
 /** The records of `samples` that a takeover has found whole in `deduped`. None of their samples can still wait. */
 export class PassedRecords {
   readonly #byOffset = new Map<number, Pick<DedupedHeaders, 'samples' | 'receivedAtMs'>>();
-  #firstOffset = Infinity;
+  #firstOffset: number;
+
+  /** @param isTrimmed whether `deduped` may have lost the output of records that `samples` still has */
+  constructor(isTrimmed: boolean) {
+    this.#firstOffset = isTrimmed ? Infinity : -Infinity;
+  }
 
   add({ reason, sourceOffset, samples, receivedAtMs }: DedupedHeaders): void {
     if (reason !== undefined) return;

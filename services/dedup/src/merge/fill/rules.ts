@@ -118,7 +118,7 @@ export function failure(failedMs: number): Rule {
 
 /**
  * A newly elected replica continues the series with what it has sent as a standby. No other replica's samples can follow,
- * so it crosses holes.
+ * so its values cross holes.
  *
  * @param isCatchingUp whether its requests may overtake each other, so that a hole may yet be closed
  */
@@ -127,7 +127,7 @@ export function election(isCatchingUp: boolean): Rule {
     reason: 'election',
     takes(offer) {
       if (begins(offer)) return mayBegin(offer);
-      if (offer.isStale && !offer.hasSucceeded && offer.isOutlived) return false;
+      if (offer.isStale) return follows(offer) && (offer.hasSucceeded || !offer.isOutlived);
       return !isCatchingUp || follows(offer);
     },
   };
