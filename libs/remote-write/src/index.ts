@@ -91,6 +91,7 @@ export { type Exemplar } from './operations/exemplars.ts';
 export { encodeFamilies, type Family } from './operations/families.ts';
 export { removeBlanked } from './operations/remove-blanked.ts';
 export { strip, type StripOptions } from './operations/strip.ts';
+export { removeClassicSamples } from './operations/remove-classic-samples.ts';
 export { holdsCustomBuckets, takeHistograms, type TakenHistogram } from './operations/take-histograms.ts';
 export { toV1 } from './operations/to-v1.ts';
 export { toV2, type ToV2Stores } from './operations/to-v2.ts';

@@ -48,7 +48,7 @@ export const FORWARD_METRICS = {
   }),
   omitted: counter({
     name: 'tandem_forward_omitted_total',
-    help: 'Exemplars, start timestamps and metadata that were left out of requests, by reason.',
+    help: 'Exemplars, start timestamps, metadata and second copies of classic series that were left out of requests, by reason.',
     labels: ['target', 'reason'],
   }),
   lostToRetention: counter({

@@ -18,6 +18,7 @@ import type { Reporting } from './metrics.ts';
 import { PartitionObserver, TargetOutage, type WriteClient } from './observer.ts';
 import { PartitionForwarder, type Selection } from './partition-forwarder.ts';
 import { AgeClock } from './prepare/age-limit.ts';
+import { ClassicOrigins } from './prepare/classic-origins.ts';
 import { FamilyCache } from './prepare/family-cache.ts';
 import { Preparer } from './prepare/preparer.ts';
 import { GroupPositions, type PositionReader } from './queue/group-positions.ts';
@@ -131,6 +132,7 @@ export class TargetForwarder {
   readonly #wallNow: () => number;
   readonly #ageClock: AgeClock;
   readonly #families = new FamilyCache();
+  readonly #origins: ClassicOrigins;
   readonly #limits: TargetLimits;
   readonly #rate: RateLimit | undefined;
   readonly #stopping = new AbortController();
@@ -151,6 +153,7 @@ export class TargetForwarder {
     this.#rate = rateLimitOf(options, now);
     const { routing } = options.target.tenancy;
     this.#partsOf = partsBy(options.target.tenancy, options.settings.maxDecodedBytes);
+    this.#origins = new ClassicOrigins(now);
     this.#admission = routing && new Admission(routing, now);
     const client = options.target.negotiates ? new Negotiator(options.sender, this.#limits, now) : options.sender;
     const send: WriteClient['send'] = (request) => {
@@ -338,6 +341,7 @@ export class TargetForwarder {
       target,
       hasResults,
       families: this.#families,
+      origins: this.#origins,
       admission: this.#admission,
       maxDecodedBytes: settings.maxDecodedBytes,
       aggregated: this.#aggregates?.filterOf(lane.claim.topic),

@@ -33,7 +33,7 @@ const labels = [{ name: '__name__', value: 'wait' }];
 
 function classicAt(time: number, value?: string): string[] {
   const values = { 'bucket,1.0': 2, 'bucket,2.5': 2, 'bucket,+Inf': 3, sum: 7, count: 3 };
-  return Object.entries(values).map(([name, own]) => `wait_nhcb_${name} ${value ?? own} at ${time}`);
+  return Object.entries(values).map(([name, own]) => `wait_${name} ${value ?? own} at ${time}`);
 }
 
 function appendSeries(rig: Rig, series: SeriesInput, protocol: Protocol = 'v2'): void {
@@ -237,7 +237,7 @@ describe('classic series', () => {
     appendHistogram(rig, 1);
     appendHistogram(rig, 2, { ...CUSTOM, customValues: [1, 5] });
     await rig.drain();
-    expect(stored.filter((line) => line.includes('stale'))).toEqual(['wait_nhcb_bucket,2.5 stale at 2']);
+    expect(stored.filter((line) => line.includes('stale'))).toEqual(['wait_bucket,2.5 stale at 2']);
   });
 
   it('are not lost if forward crashes between their requests', async () => {
@@ -257,40 +257,56 @@ describe('a histogram that its sender also sends as classic series', () => {
   const native = (timestampMs: number): SeriesInput[] => [
     { labels, samples: [], histograms: [{ message: CUSTOM, timestampMs }] },
   ];
-  const sentAt = (time: number): string[] => classicAt(time).map((line) => line.replace('_nhcb', ''));
-  const classic = (timestampMs: number): SeriesInput[] =>
-    sentAt(timestampMs).map((line) => {
+  const classic = (timestampMs: number, stale = false): SeriesInput[] =>
+    classicAt(timestampMs).map((line) => {
       const [name = '', value] = line.split(' ');
       return {
         labels: name.split(',').map((text, index) => ({ name: index === 0 ? '__name__' : 'le', value: text })),
-        samples: [{ value: Number(value), timestampMs }],
+        samples: [{ value: Number(value), timestampMs, stale }],
       };
     });
   const ended = (timestampMs: number): SeriesInput[] => [
     { labels, samples: [{ value: NaN, stale: true, timestampMs }] },
   ];
+  const allAt = (...times: number[]): string[] => times.flatMap((time) => classicAt(time));
 
-  /** Each list of requests passes through a forwarder of its own, as in other threads or after a restart. */
-  async function storedFrom(forwarders: readonly (readonly SeriesInput[][])[]): Promise<string[]> {
-    const all: string[] = [];
-    for (const requests of forwarders) {
-      const rig = new Rig(V1);
-      const { stored } = receiverOf(rig);
-      for (const series of requests) rig.append([['wait', 1]], 'v2', { value: compress(encode('v2', series)) });
+  it.each<[string, SeriesInput[][], string[]]>([
+    ['in one request', [[...native(1), ...classic(1)]], allAt(1)],
+    ['with the classic series first', [classic(1), native(1), classic(2), native(2)], allAt(1, 2)],
+    ['with the native one first', [native(1), classic(1), native(2), classic(2)], allAt(1, 2)],
+    [
+      'with the native one far ahead',
+      [native(1), native(2), classic(1), classic(2), classic(3), native(3)],
+      allAt(1, 2, 3),
+    ],
+    ['between the classic series', [classic(1).slice(0, 2), native(1), classic(1).slice(2)], allAt(1)],
+    ['without its buckets', [[...native(1), ...classic(1).slice(3)]], allAt(1)],
+    ['until the native one ends', [classic(1), native(1), ended(2), classic(2)], allAt(1, 2)],
+    [
+      'until the classic series end',
+      [classic(1), native(1), classic(2, true), native(3)],
+      [...allAt(1, 3), ...classicAt(2, 'stale')],
+    ],
+    ['until the classic series fall silent', [classic(1), native(1), native(90_000)], allAt(1, 90_000)],
+  ])('reaches a 1.0 store once %s', async (_how, requests, expected) => {
+    const rig = new Rig(V1);
+    const { stored } = receiverOf(rig);
+    for (const series of requests) rig.append([['wait', 1]], 'v2', { value: compress(encode('v2', series)) });
+    await rig.drain();
+    expect(stored.toSorted()).toEqual(expected.toSorted());
+  });
+
+  it('is known as such to all partitions of a thread, also if they read their records again', async () => {
+    const rig = new Rig(V1);
+    const { stored } = receiverOf(rig);
+    for (const series of [native(1), classic(1), native(2), classic(2)]) {
+      rig.append([['wait', 1]], 'v2', { value: compress(encode('v2', series)) });
       await rig.drain();
-      all.push(...stored);
     }
-    return all;
-  }
-
-  it.each<[string, SeriesInput[][][]]>([
-    ['in one request', [[[...native(1), ...classic(1)]]]],
-    ['in two requests', [[native(1), classic(1)]]],
-    ['through two forwarders', [[native(1)], [classic(1)]]],
-    ['while the native one ends', [[native(0), ended(1)], [classic(1)]]],
-  ])('gives a 1.0 store the classic series exactly as they were sent, %s', async (_how, forwarders) => {
-    const stored = await storedFrom(forwarders);
-    expect(stored.filter((line) => /^wait_(?:bucket|sum|count)/u.test(line))).toEqual(sentAt(1));
+    expect(stored.splice(0)).toEqual(allAt(1, 2));
+    rig.commits.length = 0;
+    await rig.drain();
+    expect(stored).toEqual(allAt(1, 2));
   });
 });
 

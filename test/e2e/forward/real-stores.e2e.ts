@@ -67,7 +67,7 @@ scrape_configs:
 }
 
 /** Prometheus drops custom buckets in 1.0, where Tandem sends classic series. */
-const isClassic = (key: string): boolean => /"wait_seconds_nhcb_(?:bucket|sum|count)"/u.test(key);
+const isClassic = (key: string): boolean => /"wait_seconds_(?:bucket|sum|count)"/u.test(key);
 
 function othersIn(series: Copy['samples']): Copy['samples'] {
   return Object.fromEntries(Object.entries(series).filter(([key]) => !isClassic(key)));
@@ -193,7 +193,7 @@ remote_write: [${[...shared, ...toTandem].join(', ')}]`;
       };
       const native = await quantile('v2', 'wait_seconds');
       expect(native).toHaveLength(1);
-      expect(await quantile('v1', 'wait_seconds_nhcb_bucket')).toEqual(native);
+      expect(await quantile('v1', 'wait_seconds_bucket')).toEqual(native);
     });
   });
 

@@ -1,6 +1,6 @@
 import { formatShortest } from '@tandem/go/strconv';
 import { cumulativeBuckets, fromMessage, type HistogramMessage, toMessage } from '@tandem/prometheus/histogram';
-import type { Label } from '@tandem/prometheus/series';
+import { type Fingerprint, fingerprintOf, type Label } from '@tandem/prometheus/series';
 import { encodeCompressed, type SeriesInput, type TakenHistogram } from '@tandem/remote-write';
 
 import { RecentMap } from './recent-map.ts';
@@ -17,13 +17,11 @@ const MAX_REMEMBERED = 100_000;
 /** Every series repeats its labels, so a few histograms can make a large request. */
 const SERIES_PER_BODY = 2000;
 const INFINITE = '+Inf';
-/**
- * A sender may also send a histogram as classic series, in any partition. Under the same names VictoriaMetrics would
- * keep both samples of a time, and Prometheus would refuse the one that comes second, so converted series have their own.
- */
-const INFIX = '_nhcb';
 
-/** Turns a histogram `x` with custom buckets into `x_nhcb_bucket`, `_sum` and `_count`, and ends those when it ends. */
+/** Returns whether a sample is to be made. The fingerprint leaves out `le`. */
+export type IsWanted = (series: Fingerprint, timestampMs: number) => boolean;
+
+/** Turns histograms with custom buckets into `_bucket`, `_sum` and `_count` series, and ends those when they end. */
 export class ClassicSeries {
   /** The `le` values that each histogram had last, joined by spaces. */
   readonly #bounds: RecentMap<string>;
@@ -41,24 +39,26 @@ export class ClassicSeries {
   }
 
   /** Returns bodies that are to be sent in this order. */
-  convert(tenant: string, histograms: readonly TakenHistogram[]): HistogramBody[] {
-    return bodiesOf(histograms, (histogram) => this.#seriesOf(`${tenant} ${histogram.key}`, histogram));
+  convert(tenant: string, histograms: readonly TakenHistogram[], isWanted: IsWanted): HistogramBody[] {
+    return bodiesOf(histograms, (histogram) => this.#seriesOf(`${tenant} ${histogram.key}`, histogram, isWanted));
   }
 
-  #seriesOf(id: string, { labels, timestampMs, message }: TakenHistogram): SeriesInput[] {
+  #seriesOf(id: string, { labels, timestampMs, message }: TakenHistogram, isWanted: IsWanted): SeriesInput[] {
     const seriesOf = (suffix: string, value: number | undefined, bound?: string): SeriesInput => ({
       labels: labelsOf(labels, suffix, bound),
       samples: [{ timestampMs, value: value ?? NaN, stale: value === undefined }],
     });
+    const wants = (suffix: string, bound?: string): boolean =>
+      isWanted(fingerprintOf(labelsOf(labels, suffix, bound), 'le'), timestampMs);
     const buckets = message === undefined ? new Map<string, number>() : bucketsOf(message);
     const ended = (this.#bounds.get(id)?.split(' ') ?? [INFINITE]).filter((bound) => !buckets.has(bound));
     if (message === undefined) this.#bounds.delete(id);
     else this.#bounds.set(id, [...buckets.keys()].join(' '));
-    return [
-      ...[...buckets.keys(), ...ended].map((bound) => seriesOf('_bucket', buckets.get(bound), bound)),
-      seriesOf('_sum', message?.sum),
-      seriesOf('_count', buckets.get(INFINITE)),
-    ];
+    const bounds = wants('_bucket', INFINITE) ? [...buckets.keys(), ...ended] : [];
+    const series = bounds.map((bound) => seriesOf('_bucket', buckets.get(bound), bound));
+    if (wants('_sum')) series.push(seriesOf('_sum', message?.sum));
+    if (wants('_count')) series.push(seriesOf('_count', buckets.get(INFINITE)));
+    return series;
   }
 }
 
@@ -110,9 +110,7 @@ function formatBound(bound: number): string {
 }
 
 function labelsOf(labels: readonly Label[], suffix: string, bound: string | undefined): Label[] {
-  const named = labels.map((label) =>
-    label.name === '__name__' ? { ...label, value: label.value + INFIX + suffix } : label,
-  );
+  const named = labels.map((label) => (label.name === '__name__' ? { ...label, value: label.value + suffix } : label));
   if (bound === undefined) return named;
   // A label `le` of the histogram's own still has to tell it from other histograms.
   const others = named.map((label) => (label.name === 'le' ? { ...label, name: 'exported_le' } : label));

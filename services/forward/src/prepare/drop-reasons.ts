@@ -1,9 +1,10 @@
 /** Why samples are left out of a request. */
 export const SAMPLE_DROP_REASONS = ['native-histograms-disabled', 'other-tenant', 'relabeled', 'too-old'] as const;
 
-/** Why something other than a sample is left out. */
+/** Why something other than a sample, or the second copy of one, is left out. */
 export const OMISSION_REASONS = [
   'start-timestamp-on-1.0',
+  'histogram-in-both-forms',
   'exemplars-disabled',
   'exemplar-without-sample',
   'exemplars-not-in-format',

@@ -10,6 +10,7 @@ import {
   inflate,
   type Protocol,
   removeBlanked,
+  removeClassicSamples,
   strip,
   type StripOptions,
   takeHistograms,
@@ -23,6 +24,7 @@ import type { Target } from '../config/target.ts';
 import { isSent } from '../config/tenants.ts';
 import type { Admission, Obstacle } from '../routing/admission.ts';
 import { ageCutoffMs, withoutOldSamples } from './age-limit.ts';
+import type { ClassicOrigins } from './classic-origins.ts';
 import { asTheyAre, ClassicSeries } from './classic-series.ts';
 import type { DropCounts } from './drop-reasons.ts';
 import type { FamilyCache } from './family-cache.ts';
@@ -71,6 +73,8 @@ export interface PreparerOptions {
   };
   /** Shared by all partitions of the target. */
   readonly families: FamilyCache;
+  /** Shared too, because the series of a sender without a cluster label are in all partitions. */
+  readonly origins: ClassicOrigins;
   readonly maxDecodedBytes: number;
   /** Whether the records are Tandem's own results, which are in 1.0 even if they have custom buckets. */
   readonly hasResults?: boolean;
@@ -291,7 +295,7 @@ export class Preparer {
   /** Like {@link #toV2}, this leaves what is to be sent in `block`, or else in `parts`. */
   #toV1(draft: Draft): Failure | undefined {
     if (draft.protocol === 'v1') {
-      const failure = this.#mustReadV1 ? this.#reshape(draft) : undefined;
+      const failure = this.#mustReadV1 ? this.#reshape(draft, true) : undefined;
       if (failure === undefined && draft.data.length > 0) draft.block ??= compress(draft.data);
       return failure;
     }
@@ -302,8 +306,7 @@ export class Preparer {
     draft.parts = converted.bodies;
     draft.families = converted.families;
     draft.dropped['start-timestamp-on-1.0'] = converted.droppedStartTimestamps;
-    if (converted.droppedHistograms === 0 && this.#classic.isEmpty) return undefined;
-    const failure = this.#reshape(draft);
+    const failure = this.#reshape(draft, converted.droppedHistograms > 0 || !this.#classic.isEmpty);
     if (failure !== undefined || draft.histograms === undefined) return failure;
     // The first conversion has given the metadata, which the rest lacks for the histograms.
     const rest = toV1InParts(draft);
@@ -313,16 +316,40 @@ export class Preparer {
   }
 
   /** Moves the histograms with custom buckets from `data` to `histograms`, in a form that the target takes. */
-  #reshape(draft: Draft): Failure | undefined {
-    const { target } = this.#options;
+  #reshape(draft: Draft, mayHaveAny: boolean): Failure | undefined {
+    const { target, origins } = this.#options;
     const { tenant } = draft;
+    const failure = target.takesSingleSamples ? undefined : this.#leaveOutConverted(draft);
+    if (failure !== undefined || !mayHaveAny) return failure;
     const rest = takeHistograms(draft.protocol, draft.data, (key) => this.#classic.has(tenant, key));
     if (!rest.ok) return rest;
     if (rest.taken.length === 0) return undefined;
     draft.data = rest.body;
     draft.block = undefined;
     draft.samples -= rest.taken.length;
-    draft.histograms = target.takesSingleSamples ? asTheyAre(rest.taken) : this.#classic.convert(tenant, rest.taken);
+    draft.histograms = target.takesSingleSamples
+      ? asTheyAre(rest.taken)
+      : this.#classic.convert(tenant, rest.taken, (series, timestampMs) => {
+          const isWanted = origins.claim(tenant, series, timestampMs);
+          if (!isWanted) countCopies(draft, 1);
+          return isWanted;
+        });
+    return undefined;
+  }
+
+  /** Late samples fill a gap, so conversion has not given them even if it has given earlier and later ones. */
+  #leaveOutConverted(draft: Draft): Failure | undefined {
+    if (draft.isLate) return undefined;
+    const rest = removeClassicSamples(draft.protocol, draft.data, (series, timestampMs, isStale) =>
+      this.#options.origins.wasConverted(draft.tenant, series, timestampMs, isStale),
+    );
+    if (!rest.ok) return rest;
+    if (rest.removed === 0) return undefined;
+    draft.data = rest.body;
+    draft.block = undefined;
+    draft.samples -= rest.removed;
+    draft.histograms = [];
+    countCopies(draft, rest.removed);
     return undefined;
   }
 
@@ -353,6 +380,10 @@ export class Preparer {
       });
     return bodies;
   }
+}
+
+function countCopies({ dropped }: Draft, count: number): void {
+  dropped['histogram-in-both-forms'] = (dropped['histogram-in-both-forms'] ?? 0) + count;
 }
 
 /** Metadata counts, because Prometheus ignores it in 1.0. */

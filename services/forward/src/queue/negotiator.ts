@@ -88,7 +88,7 @@ export class Negotiator implements WriteClient {
     const converted = readBody(sample, (_protocol, data) => toV1(data));
     if (converted?.droppedHistograms === 0) return converted.block;
     const taken = readBody(sample, takeHistograms)?.taken ?? [];
-    return new ClassicSeries(this.#now).convert('', taken)[0]?.body;
+    return new ClassicSeries(this.#now).convert('', taken, () => true)[0]?.body;
   }
 
   #sendEmpty(request: Request, protocol: Protocol): Promise<Outcome> {

@@ -1,3 +1,4 @@
+import { ClassicOrigins } from '../../src/prepare/classic-origins.ts';
 import { FamilyCache } from '../../src/prepare/family-cache.ts';
 import { Preparer, type PreparerOptions } from '../../src/prepare/preparer.ts';
 
@@ -21,5 +22,6 @@ export function createPreparer(
     takesSingleSamples: false,
     ...settings,
   };
-  return new Preparer({ target, families, maxDecodedBytes: 1_048_576, now: () => NOW_MS });
+  const origins = new ClassicOrigins(() => NOW_MS);
+  return new Preparer({ target, families, origins, maxDecodedBytes: 1_048_576, now: () => NOW_MS });
 }
