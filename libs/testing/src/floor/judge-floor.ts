@@ -118,7 +118,7 @@ function* judgeDelivery(kept: Kept, { run, senders, target }: Surroundings): Ite
       yield ['missing', sample, `${pointText(sample)} did not come out`];
       return;
     }
-    if (storedMs > Math.max(dueMs, senders.mayWaitUntilMs(sample) + TICK_MS) + commitMs) {
+    if (storedMs > Math.max(dueMs, senders.mayWaitUntilMs(sample, TICK_MS)) + commitMs) {
       const lateSeconds = (storedMs - dueMs) / 1000;
       yield ['delayed', sample, `${pointText(sample)} came out ${lateSeconds} s later than through the tracker`];
     }

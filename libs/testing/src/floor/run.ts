@@ -51,6 +51,8 @@ export interface PairRun {
   readonly commitMs?: number;
   /** How far the replicas' clocks differ. Two scrapes of one moment have timestamps that are this far apart. */
   readonly clocksApartMs?: number;
+  /** When each outage of Tandem has ended. */
+  readonly outageEndsMs?: readonly number[];
   /** Returns the time that Tandem's machine shows, if its clock can leap ahead. That looks just like an outage. */
   readonly shownMs?: (atMs: number) => number;
 }

@@ -18,8 +18,10 @@ interface Request {
 export class Senders {
   /** By replica, the arrivals of its requests that came late. */
   readonly #lateMs = new Map<string, readonly number[]>();
+  /** By replica, the ends of those pauses in which it may have kept requests: those of a single sender, and outages. */
+  readonly #resumedMs = new Map<string, readonly number[]>();
 
-  constructor({ series, shownMs = (atMs) => atMs }: PairRun) {
+  constructor({ series, outageEndsMs = [], shownMs = (atMs) => atMs }: PairRun) {
     const requests = new Map<string, Map<number, Request>>();
     for (const { delivered, isUp } of series) {
       for (const { replica, arrivedMs, timestampMs, stale } of delivered) {
@@ -41,18 +43,30 @@ export class Senders {
         ({ hasValue, arrivedMs, newestMs }) => hasValue || newestMs >= arrivedMs - BATCHES_MS,
       );
       this.#lateMs.set(replica, [...lateArrivals(timed, (atMs) => atMs), ...lateArrivals(timed, shownMs)]);
+      const resumedMs = ordered.flatMap(({ arrivedMs }, at) => {
+        const beforeMs = ordered[at - 1]?.arrivedMs ?? Infinity;
+        const hasOutage = outageEndsMs.some((endMs) => beforeMs < endMs && endMs <= arrivedMs);
+        return arrivedMs - beforeMs > BATCHES_MS && (requests.size === 1 || hasOutage) ? arrivedMs : [];
+      });
+      this.#resumedMs.set(replica, resumedMs);
     }
   }
 
   /**
    * Returns until when a sample may wait for older ones, which is -∞ unless its sender is catching up. That lasts for
-   * `RETRIES_MS` from each late request. An idle queue can send a fresh request just before the first of those.
+   * `RETRIES_MS` from each late request. After a pause, an idle queue can send a fresh request up to `BATCHES_MS` before
+   * the first of those.
+   *
+   * @param tickMs how long it may take Tandem to notice that a wait is over
    */
-  mayWaitUntilMs({ replica, arrivedMs }: Delivered): number {
+  mayWaitUntilMs({ replica, arrivedMs }: Delivered, tickMs: number): number {
     const lateMs = this.#lateMs.get(replica) ?? [];
-    if (!lateMs.some((atMs) => atMs > arrivedMs - RETRIES_MS && atMs <= arrivedMs + BATCHES_MS)) return -Infinity;
+    const resumedMs = this.#resumedMs.get(replica)?.findLast((atMs) => atMs <= arrivedMs) ?? -Infinity;
+    const knownMs = arrivedMs < resumedMs + BATCHES_MS ? resumedMs + BATCHES_MS + tickMs : -Infinity;
+    const isNear = (atMs: number): boolean => atMs > arrivedMs - RETRIES_MS && atMs <= Math.max(arrivedMs, knownMs);
+    if (!lateMs.some(isNear)) return knownMs;
     const lastMs = Math.max(...lateMs.filter((atMs) => atMs <= arrivedMs + RETRIES_MS));
-    return Math.min(arrivedMs, lastMs) + RETRIES_MS;
+    return Math.min(arrivedMs, lastMs) + RETRIES_MS + tickMs;
   }
 }
 

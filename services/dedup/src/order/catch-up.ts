@@ -80,3 +80,8 @@ export function catchUpAfter(known: CatchUp | undefined, request: RequestTimes):
 export function isCatchingUp(sender: CatchUp | undefined, nowMs: number): boolean {
   return sender !== undefined && nowMs < sender.untilMs;
 }
+
+/** Checks whether a sender has ended an unusual pause so recently that it may yet turn out to be catching up. */
+export function hasJustResumed(sender: CatchUp | undefined, nowMs: number): boolean {
+  return sender !== undefined && nowMs < sender.resumedMs + BATCHES_MS;
+}

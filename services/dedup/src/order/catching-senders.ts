@@ -1,7 +1,7 @@
 import { hasOnlyMarkers } from '@tandem/remote-write';
 
 import { type ReplicaRecord, tableKeyOf } from '../replica-record.ts';
-import { BATCHES_MS, type CatchUp, catchUpAfter, isCatchingUp, type RequestTimes } from './catch-up.ts';
+import { BATCHES_MS, type CatchUp, catchUpAfter, hasJustResumed, isCatchingUp, type RequestTimes } from './catch-up.ts';
 
 /** Beyond this many senders in a partition, the one that was heard longest ago is forgotten. */
 const MAX_SENDERS = 16_384;
@@ -20,7 +20,11 @@ export class CatchingSenders {
   /** In the order in which they were last heard. */
   readonly #byName = new Map<string, CatchUp>();
 
-  /** Notes a sender's request, and returns whether it may have overtaken others. */
+  /**
+   * Notes a sender's request, and returns whether it may have overtaken others. After a pause, an idle queue can send a
+   * fresh request before those that show the sender to be catching up. A replica's pause is mostly a restart that a
+   * standby has filled, so it counts only if ingest has been away.
+   */
   hear(entry: ReplicaRecord): boolean {
     const request = requestTimesOf(entry);
     if (request === undefined) return false;
@@ -30,11 +34,19 @@ export class CatchingSenders {
     this.#byName.set(name, sender);
     const [oldest] = this.#byName.size > MAX_SENDERS ? this.#byName.keys() : [];
     if (oldest !== undefined) this.#byName.delete(oldest);
-    return isCatchingUp(sender, request.nowMs);
+    const { pair, resumed } = entry.headers;
+    const mayHaveKept = (pair === undefined || resumed === true) && hasJustResumed(sender, request.nowMs);
+    return mayHaveKept || isCatchingUp(sender, request.nowMs);
   }
 
   isCatchingUp(sender: string, nowMs: number): boolean {
     return isCatchingUp(this.#byName.get(sender), nowMs);
+  }
+
+  /** Checks whether a sender may still deliver requests that have been overtaken. */
+  mayHaveMore(name: string, nowMs: number): boolean {
+    const sender = this.#byName.get(name);
+    return isCatchingUp(sender, nowMs) || hasJustResumed(sender, nowMs);
   }
 
   /** Returns a sender's newest sample (Unix ms), or `-Infinity` if it is unknown. */

@@ -176,7 +176,7 @@ export class OrderKeeper {
     await this.#coverWaiting(key, waiting);
     const { nowMs, transaction, offset: fill } = position;
     const isDue = ({ sender, arrivedMs }: WaitingRecord): boolean =>
-      isStopped || nowMs - arrivedMs >= OVERTAKEN_MS || !this.#senders.isCatchingUp(sender, nowMs);
+      isStopped || nowMs - arrivedMs >= OVERTAKEN_MS || !this.#senders.mayHaveMore(sender, nowMs);
     const records = new Map(waiting.records);
     const turns = waiting.release(options.state.index.table(key), isDue);
     for (const { offset, positions } of turns) {

@@ -63,6 +63,7 @@ export function pairRunsOf(world: World, { truths, requests }: History, output: 
     ),
     untilMs: world.durationMs - WAITING_MS,
     clocksApartMs: clocksApartMs(cluster),
+    outageEndsMs: world.outages.map(({ untilMs }) => untilMs),
     shownMs: (atMs) => shownMs.get(atMs) ?? atMs,
   }));
 }
