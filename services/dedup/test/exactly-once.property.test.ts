@@ -101,12 +101,11 @@ const configured: fc.Arbitrary<DedupSettings> = fc
     updateTimeoutMs: fc.constantFrom(5000, 15_000),
     // Clusters are forgotten after twice this time. Some generated silences exceed both timeouts.
     idleTimeoutMs: fc.constantFrom(120_000, 1_800_000),
-    seamWindowMs: fc.constantFrom(20_000, 120_000),
     replicaLabel: fc.constantFrom('__replica__', '__replica__', 'job'),
     rule: fc.constantFrom('drop' as const, 'pass' as const),
     ofTenant: fc.boolean(),
   })
-  .map(({ failoverTimeoutMs, updateTimeoutMs, idleTimeoutMs, seamWindowMs, replicaLabel, rule, ofTenant }) => ({
+  .map(({ failoverTimeoutMs, updateTimeoutMs, idleTimeoutMs, replicaLabel, rule, ofTenant }) => ({
     ...SETTINGS,
     elections: {
       ...SETTINGS.elections,
@@ -116,7 +115,6 @@ const configured: fc.Arbitrary<DedupSettings> = fc
       ...(ofTenant ? {} : { failoverTimeoutMs }),
     },
     overrides: ofTenant ? [{ tenant: 't', settings: { failoverTimeoutMs } }] : [],
-    seamWindowMs,
     replicaLabel,
     outOfOrder: { rule, overrides: [] },
   }));
@@ -299,7 +297,7 @@ describe('exactly once', () => {
       elections: { ...SETTINGS.elections, idleTimeoutMs: 120_000, forgetAfterMs: 240_000 },
     };
     const dies = (crashAt: number, chunk: number): ConfiguredInstance => ({
-      settings: { ...settings, seamWindowMs: 20_000 },
+      settings,
       crashAt,
       how: 'dies',
       chunk,

@@ -63,7 +63,7 @@ describe('a target that only the elected replica cannot scrape', () => {
   });
 
   test('is filled without a marker after a log outage longer than the seam window', async () => {
-    const untilMs = T0 + 50_000 + 2 * SETTINGS.seamWindowMs;
+    const untilMs = T0 + 50_000 + 2 * 120_000;
     const late = pairLog(24, (n) => n === 4 || n === 5, NEVER).map((record) => {
       const isHeldUp = record.timestampMs > T0 + 50_000 && record.timestampMs < untilMs;
       return isHeldUp ? { ...record, timestampMs: untilMs } : record;
@@ -116,7 +116,7 @@ describe('a target that only the elected replica cannot scrape', () => {
       ...Array.from({ length: 40 }, (_, n) => ofOther(n)).flat(),
     ];
     const sorted = log.toSorted((x, y) => x.timestampMs - y.timestampMs);
-    const out = seriesIn(await run(sorted, { ...SETTINGS, seamWindowMs: 30_000 }), 'visits');
+    const out = seriesIn(await run(sorted, SETTINGS), 'visits');
     expect(out.slice(-2)).toEqual(['270 a', '285! a+']);
   });
 
@@ -229,7 +229,7 @@ describe('a target that only the elected replica cannot scrape', () => {
   test('is not filled when fills are off', async () => {
     const records = pairLog(8, (n) => n === 3 || n === 4, NEVER);
     const expected = ['0 a', '15 a', '30 a', '45! a', '75 a', '90 a', '105 a'];
-    const off = { ...SETTINGS, fill: { enabled: false, up: 'leader' } } as const;
+    const off = { ...SETTINGS, fill: { enabled: false } } as const;
     expect(seriesIn(await run(records, off), 'requests')).toEqual(expected);
     const override = { ...SETTINGS, fillOverrides: [{ tenant: 't', settings: { enabled: false } }] };
     expect(seriesIn(await run(records, override), 'requests')).toEqual(expected);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { ADDING, PATIENT, SETTINGS } from '../support/pipeline.ts';
+import { SETTINGS } from '../support/pipeline.ts';
 import { heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
 
 const END = 600;
@@ -44,7 +44,7 @@ describe('a hole', () => {
   test('waits for a standby that has been silent for two minutes only if the operator has set the window', async () => {
     const requests = [...without(ofA(), 100, 230), ...alive('a'), ...heldUp(ofB(), 100, 260)];
     expect(await between(90, 125, requests)).toBe('90');
-    expect(await between(90, 125, requests, 'x', PATIENT)).toBe('90 104 114 124');
+    expect(await between(90, 125, requests, 'x', SETTINGS)).toBe('90 104 114 124');
   });
 
   test('after a stale marker is filled from the replica that has the series again first', async () => {
@@ -69,8 +69,8 @@ describe('a stale marker', () => {
 
   test('waits only half a minute for a silent standby if the operator has set the window', async () => {
     const a = [...ofA(100), marker('a', 100), ...alive('a')];
-    expect(await between(90, 115, [...a, ...heldUp(ofB(), 100, 125)], 'x', PATIENT)).toBe('90 104 114');
-    expect(await between(90, 115, [...a, ...heldUp(ofB(), 100, 150)], 'x', PATIENT)).toBe('90 100! 104 114');
+    expect(await between(90, 115, [...a, ...heldUp(ofB(), 100, 125)], 'x', SETTINGS)).toBe('90 104 114');
+    expect(await between(90, 115, [...a, ...heldUp(ofB(), 100, 150)], 'x', SETTINGS)).toBe('90 100! 104 114');
   });
 
   test('does not hide that its replica has the series again long before another', async () => {
@@ -89,7 +89,7 @@ describe('a stale marker', () => {
 
   test('is not added for a standby whose backlog still comes in time', async () => {
     const requests = [...alive('a'), ...heldUp(ofB(), 200, 310)];
-    expect(await between(190, 225, requests, 'x', ADDING)).toBe('194 204 214 224');
+    expect(await between(190, 225, requests, 'x', SETTINGS)).toBe('194 204 214 224');
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 
 import type { DedupSettings } from '../../src/index.ts';
-import { ADDING, PATIENT, SETTINGS } from '../support/pipeline.ts';
+import { SETTINGS } from '../support/pipeline.ts';
 import { type Emitted, heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
 
 const END = 900;
@@ -56,7 +56,7 @@ const ROWS: readonly Row[] = [
   },
   ...[
     { later: 2, settings: SETTINGS },
-    { later: 60, settings: PATIENT },
+    { later: 60, settings: SETTINGS },
   ].map(({ later, settings }) => ({
     what: `it restarts during an outage, and the standby’s backlog comes ${later} s after its return`,
     every: 5,
@@ -73,7 +73,7 @@ const ROWS: readonly Row[] = [
   },
   {
     what: 'it restarts just as the standby returns, and the operator has set the window',
-    settings: PATIENT,
+    settings: SETTINGS,
     every: 5,
     requests: [...without(ofA(5), 500, 520), ...heldUp(without(ofB(5, 2), 100, 500), 500, 523)],
   },
@@ -148,13 +148,13 @@ describe('a series that one replica always delivers', () => {
   );
 
   test('has a hole when fills and seams are turned off', async () => {
-    const off = { ...SETTINGS, seamWindowMs: 0, fill: { enabled: false, up: 'leader' } } as const;
+    const off = { ...SETTINGS, fill: { enabled: false } } as const;
     const x = (await merge([...ofA(5, 300), ...ofB(5, 2)], off)).get('x') ?? [];
     expect(Math.max(...distancesOf(x))).toBeGreaterThanOrEqual(30);
   });
 
   test('is continued at a failover, but not filled, when only fills are turned off', async () => {
-    const settings = { ...SETTINGS, fill: { enabled: false, up: 'leader' } } as const;
+    const settings = { ...SETTINGS, fill: { enabled: false } } as const;
     const requests = [...without(ofA(15, 600), 300, 320), ...ofB(), ...fastJob(600)];
     const x = (await merge(requests, settings)).get('x') ?? [];
     expect(distancesOf(x).filter((distance) => distance !== 15)).toEqual([45, 21]);
@@ -178,7 +178,7 @@ describe('the source of a series', () => {
   );
 
   test('is a standby for a series that only it has, if it may add targets', async () => {
-    const x = (await merge([...ofB(), ...fastJob()], ADDING)).get('x') ?? [];
+    const x = (await merge([...ofB(), ...fastJob()], SETTINGS)).get('x') ?? [];
     expect(x.map(({ at }) => at)).toEqual(ofB().map(({ at }) => Math.floor(at)));
   });
 

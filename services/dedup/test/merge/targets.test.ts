@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { ADDING, SETTINGS } from '../support/pipeline.ts';
+import { SETTINGS } from '../support/pipeline.ts';
 import { type Emitted, heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
 
 const END = 400;
@@ -130,7 +130,7 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
       { at: at + 8, replica, points: points.filter(([name]) => name === 'high@api') },
     ]);
     const requests = [...scraped('a', () => 'down'), ...queues.filter(({ points }) => points.length > 0)];
-    const output = await merge(requests, ADDING, takeovers, 20);
+    const output = await merge(requests, SETTINGS, takeovers, 20);
     expect(answers(output)).toEqual(['', 'high b, low b', '']);
     expect(output.get('high@api')?.[0]?.at).toBe(115);
   });

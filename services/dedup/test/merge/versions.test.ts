@@ -8,11 +8,11 @@ import { NO_HANDOVERS, play as playWith, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Labels, Line, Loop, Replica } from '../play/senders.ts';
 import { background, containers, phasesOf } from '../play/shapes.ts';
-import { ADDING, SETTINGS } from '../support/pipeline.ts';
+import { SETTINGS } from '../support/pipeline.ts';
 
 /** A second version can come out most easily where a standby may add targets. */
 const play: typeof playWith = (pair, takeovers, settings, drive) =>
-  playWith(pair, takeovers, { ...(settings ?? SETTINGS), fill: ADDING.fill }, drive);
+  playWith(pair, takeovers, { ...(settings ?? SETTINGS) }, drive);
 
 const LINES: readonly Line[] = [
   ['memory', {}, 16],

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { createMetrics, NO_LOGGER } from '@tandem/runtime/telemetry';
 
-import { clockRecord, createInstance, isSettled, PATIENT, SETTINGS, TOPICS, waitFor } from '../support/pipeline.ts';
+import { clockRecord, createInstance, isSettled, SETTINGS, TOPICS, waitFor } from '../support/pipeline.ts';
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage } from '../support/simulated-log.ts';
 import { outputOf, recordOf, type Request, scrapes, without } from './pair.ts';
@@ -24,7 +24,7 @@ async function started(requests: readonly Request[]) {
     leases: new ScriptedLeases(),
     metrics,
     logger,
-    settings: PATIENT,
+    settings: SETTINGS,
   });
   const settle = (): Promise<void> => waitFor(() => isSettled(storage, service), 'everything to be committed');
   const send = (more: readonly Request[]): Promise<void> => {

@@ -327,14 +327,6 @@ describe('without a replica', () => {
     expect(late.flatMap(samplesOf)).toEqual([]);
   });
 
-  test('nothing waits with a seam window of 0', async () => {
-    const storage = await run([...steady, push(80, ['x', 60])], {
-      seconds: 0,
-      settings: { ...PASS, seamWindowMs: 0 },
-    });
-    expect(emitted(storage)).toContain('x@60');
-  });
-
   test('what is over an hour too late is emitted out of order', async () => {
     const later = [4000, 4015, 4030, 4045].map((at) => push(at, ['x', at]));
     const storage = await run([...steady, ...later, push(4200, ['x', 45], ['y', 4200])]);

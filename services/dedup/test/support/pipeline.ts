@@ -47,12 +47,6 @@ export const SETTINGS: DedupSettings = {
   leaseTtlMs: 60_000,
 };
 
-/** The operator has set `seam_window`, so samples wait that long for a standby, even if it is silent or behind. */
-export const PATIENT: DedupSettings = { ...SETTINGS, isDefaultWindowChosen: true };
-
-/** The operator has set `fill_new_targets`, so a standby adds the targets that only it has. */
-export const ADDING = { ...SETTINGS, fill: { enabled: true, up: 'leader', newTargets: true } } satisfies DedupSettings;
-
 /** A series name and a time in seconds from T0. */
 export type Sample = readonly [series: string, seconds: number];
 
