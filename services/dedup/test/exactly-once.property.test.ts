@@ -180,10 +180,7 @@ function contents(storage: SimulatedStorage, topic: string): Record<string, unkn
   for (const { key, value, headers } of storage.records(topic)) {
     if (isWatermark(headers)) continue;
     const own = Object.entries(headers).filter(
-      ([header]) =>
-        !['high-ts', 'watermark', 'own-watermark', 'held-ts', 'held-marker-ts', 'behind-ts', 'backlog-ends'].includes(
-          header,
-        ),
+      ([header]) => !['high-ts', 'watermark', 'own-watermark', 'held-ts', 'behind-ts', 'backlog-ends'].includes(header),
     );
     const name = Buffer.from(key ?? []).toString('latin1');
     (byKey[name] ??= []).push({ headers: Object.fromEntries(own), value: Buffer.from(value ?? []).toString('base64') });

@@ -365,7 +365,7 @@ export const BARRIER = stored('Barrier', '6980ff5fc0e4cfb8', {
 
 /** A cluster's current election state. Topic clusters (compacted), key tenant/cluster. */
 export interface Cluster extends TypeOf<typeof CLUSTER> {}
-export const CLUSTER = stored('Cluster', 'f4c263a2389b2a4d', {
+export const CLUSTER = stored('Cluster', '9a596d5785b0652b', {
   /** Tenant of the cluster. */
   tenant: string,
   /** Value of the cluster label. */
@@ -465,6 +465,7 @@ export const CLUSTER = stored('Cluster', 'f4c263a2389b2a4d', {
       electedAtMs: nullable(long),
       silentAtMs: nullable(long).withDefault(null),
       returnedAtMs: nullable(long).withDefault(null),
+      leftAtMs: nullable(long).withDefault(null),
     }),
   ).withDefault(null),
 });
@@ -1177,7 +1178,7 @@ export const SETTINGS = stored('Settings', '7265f12263d2f7c8', {
  * tenant/cluster/shard.
  */
 export interface Shard extends TypeOf<typeof SHARD> {}
-export const SHARD = stored('Shard', 'fdee525518c8cc1f', {
+export const SHARD = stored('Shard', '124e6458c05b9fd5', {
   /** Tenant of the cluster. */
   tenant: string,
   /** Value of the cluster label. */
@@ -1203,6 +1204,7 @@ export const SHARD = stored('Shard', 'fdee525518c8cc1f', {
       electedAtMs: nullable(long),
       silentAtMs: nullable(long).withDefault(null),
       returnedAtMs: nullable(long).withDefault(null),
+      leftAtMs: nullable(long).withDefault(null),
     }),
   ).withDefault(null),
 });

@@ -14,6 +14,7 @@ export function encodeMerge(state: StreamState | undefined): Cluster['merge'] {
     electedAtMs: known(state.electedAtMs),
     silentAtMs: known(state.silentAtMs),
     returnedAtMs: known(state.returnedAtMs),
+    leftAtMs: known(state.leftAtMs),
   };
 }
 
@@ -23,6 +24,7 @@ export function decodeMerge(merge: Cluster['merge']): StoredMerge {
     electedAtMs: merge?.electedAtMs ?? -Infinity,
     silentAtMs: merge?.silentAtMs ?? -Infinity,
     returnedAtMs: merge?.returnedAtMs ?? -Infinity,
+    leftAtMs: merge?.leftAtMs ?? -Infinity,
   };
 }
 

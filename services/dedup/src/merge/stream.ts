@@ -28,6 +28,8 @@ export interface StreamState {
   electedAtMs: number;
   silentAtMs: number;
   returnedAtMs: number;
+  /** When the replica that was elected then was last heard before the later of the first two, or `-Infinity`. */
+  leftAtMs: number;
   /** The emitted samples from this timestamp on show the interval of every live series. `Infinity` stands for none. */
   historyMs: number;
 }

@@ -40,7 +40,8 @@ export class Tracker {
     // A plain tracker would have passed those samples on already.
     order.stopWaiting(this.#tableKey);
     const times = { electedAtMs: partition.elections.nowMs, silentAtMs: -Infinity, returnedAtMs: -Infinity };
-    Object.assign(this.state, { elected }, times);
+    const leftAtMs = this.state.elected === undefined ? undefined : this.filler?.electedHeardMs;
+    Object.assign(this.state, { elected, leftAtMs: leftAtMs ?? -Infinity }, times);
     this.filler?.reopen();
   }
 
@@ -50,7 +51,7 @@ export class Tracker {
     state.heardAtMs = -Infinity;
     state.historyMs = Math.min(state.historyMs, nowMs);
     state.electedAtMs = Math.min(state.electedAtMs, nowMs);
-    state.silentAtMs = state.returnedAtMs = -Infinity;
+    state.silentAtMs = state.returnedAtMs = state.leftAtMs = -Infinity;
     this.filler = undefined;
     this.configure();
   }

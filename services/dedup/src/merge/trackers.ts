@@ -12,6 +12,8 @@ const DEGRADED_MS = 900_000;
 export class Trackers {
   readonly #options: FillerOptions;
   readonly #byStream = new Map<string, Tracker>();
+  /** Those that an election has reached at the current record. */
+  #elected: Tracker[] = [];
 
   constructor(options: FillerOptions, restored: Iterable<StreamState>) {
     this.#options = options;
@@ -54,15 +56,15 @@ export class Trackers {
   elect(tracker: Tracker, elected: SupplyingReplica, { transaction }: Pick<Position, 'transaction'>): void {
     if (tracker.state.elected !== undefined) transaction.afterCommit(() => this.#options.metrics.seams.inc());
     tracker.follow(elected);
+    this.#elected.push(tracker);
   }
 
-  /** Returns a promise only if some stream has to read the log. */
-  tick(position: Position, trackers = this.all, from = 0): Promise<void> | undefined {
-    for (let at = from; at < trackers.length; at++) {
-      const ticking = trackers[at]?.tick(position);
-      if (ticking !== undefined) return ticking.then(() => this.tick(position, trackers, at + 1));
-    }
-    return undefined;
+  /** Gives all streams a tick, or else those that have just had an election. Returns a promise only if some have work. */
+  afterRecord(position: Position, isTick: boolean): Promise<void> | undefined {
+    if (!isTick && this.#elected.length === 0) return undefined;
+    const due = isTick ? this.all : this.#elected;
+    this.#elected = [];
+    return tickAll(due, position);
   }
 
   /** Returns the first stream for which a tick will have work even if no record comes, and the log time of that. */
@@ -74,4 +76,12 @@ export class Trackers {
     }
     return first;
   }
+}
+
+function tickAll(trackers: readonly Tracker[], position: Position, from = 0): Promise<void> | undefined {
+  for (let at = from; at < trackers.length; at++) {
+    const ticking = trackers[at]?.tick(position);
+    if (ticking !== undefined) return ticking.then(() => tickAll(trackers, position, at + 1));
+  }
+  return undefined;
 }

@@ -159,8 +159,8 @@ export class PartitionProcessor {
     const position = { transaction, offset, nowMs };
     const isTick = Math.floor(nowMs / 1000) !== Math.floor(beforeMs / 1000);
     const releasing = this.order.afterRecord(position, isTick);
-    if (!isTick) return releasing;
-    return releasing === undefined ? this.trackers.tick(position) : releasing.then(() => this.trackers.tick(position));
+    if (releasing === undefined) return this.trackers.afterRecord(position, isTick);
+    return releasing.then(() => this.trackers.afterRecord(position, isTick));
   }
 
   #handle(record: LogRecord, transaction: Transaction): Promise<void> | undefined {

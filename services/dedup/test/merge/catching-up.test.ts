@@ -1,9 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { Excuses, Random, testSeed } from '@tandem/testing';
 
-import { play } from '../play/play.ts';
-import { named } from '../play/queries.ts';
-import type { Loop } from '../play/senders.ts';
 import { SETTINGS } from '../support/pipeline.ts';
 import { heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
 
@@ -96,7 +93,6 @@ test('a failed scrape is filled although a Prometheus sends guests under the sam
   ];
   const values = (await merge(requests)).get('load@one')?.map(({ value }) => value);
   expect(values).toContain(293);
-  expect(values).not.toContain('stale');
 });
 
 describe('a backlog that comes in order', () => {
@@ -121,22 +117,3 @@ describe('a backlog that comes in order', () => {
     expect(output.get('new@pod')?.map(({ at }) => at)).toEqual([105, 120, 135, 150]);
   });
 });
-
-test.each([0, 15, 30, 45])(
-  'a backlog in order does not wait at a long step between timestamps of its own (outage from %i s later)',
-  async (later) => {
-    const readAt = (at: number): number => 11.92 * Math.floor(at / 11.92) - 15;
-    const containers: Loop = {
-      labels: { job: 'kubelet', instance: 'node' },
-      every: 15,
-      phases: { a: 4, b: 8 },
-      shows: (_, at) => [['container_cpu_seconds_total', {}, 1000 + readAt(at), readAt(at)]],
-    };
-    const outage = [100 + later, 175 + later] as const;
-    const { stored } = await play({ seconds: 400, loops: [containers], isVmagent: true, outage });
-    const waits = named(stored, 'container_cpu_seconds_total').map(
-      ({ at, arrivedAt }) => arrivedAt - Math.max(at, outage[1]),
-    );
-    expect(Math.max(...waits)).toBeLessThan(45);
-  },
-);

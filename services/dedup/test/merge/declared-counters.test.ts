@@ -8,19 +8,14 @@ const declared = declaredTypes(encodeFamilies([{ name: 'deadlocks', type: METRIC
 const HEADER = declared.ok ? formatCounters(declared.counters) : '';
 
 /**
- * The counter rises once, at 154 s, which is too rare to tell it from a gauge. The elected replica's clock is 10 s
- * behind and its scrape at 170 s fails, so the standby's scrape at 153 s seems to be the next one.
+ * The counter rises once, at 154 s. The elected replica's clock is 10 s behind, and it dies after its scrape at 155 s. The
+ * standby's scrape at 153 s then seems to be the next one.
  */
 function requests(counters: string | undefined): readonly Request[] {
   return Array.from({ length: 20 }, (_, i) => 15 * i).flatMap((start) =>
-    (['a', 'b'] as const).map((replica): Request => {
+    (start < 160 ? ['a', 'b'] : ['b']).map((replica): Request => {
       const at = start + (replica === 'a' ? 5 : 3);
-      const stamp = replica === 'a' ? at - 10 : at;
-      const fails = replica === 'a' && at === 170;
-      const points = [
-        ['connections@db', stamp, fails ? 'stale' : 5],
-        ['deadlocks@db', stamp, fails ? 'stale' : 700 + Number(at > 154)],
-      ] as const;
+      const points = [['deadlocks@db', replica === 'a' ? at - 10 : at, 700 + Number(at > 154)]] as const;
       return { at: at + (replica === 'a' ? 0.2 : 2.4), replica, points, ...(counters !== undefined && { counters }) };
     }),
   );

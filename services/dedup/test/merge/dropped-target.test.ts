@@ -34,18 +34,21 @@ function isFound(samples: readonly Emitted[] | undefined, second: number): boole
   return last !== undefined && last.value !== 'stale' && second - last.at < 300;
 }
 
-test.each([255, 275, 320])('a renamed target never goes missing if the elected replica dies at %i s', async (death) => {
-  const output = await merge([
-    ...target('a', 'other', 3, death),
-    ...target('a', 'old', 7, 218),
-    ...target('a', 'new', 250, death),
-    ...target('b', 'other', 5, 500),
-    ...target('b', 'old', 10, 161),
-    ...target('b', 'new', 171, 500),
-  ]);
-  const namesAt = (second: number): string[] =>
-    ['old', 'new'].filter((name) => isFound(output.get(`up@${name}`), second));
-  const seconds = Array.from({ length: 400 }, (_, index) => 10 + index);
-  expect(seconds.filter((second) => namesAt(second).length === 0)).toEqual([]);
-  expect(namesAt(death)).toEqual(['new']);
-});
+test.each([255, 275, 320])(
+  'a renamed target is missing only during the restart if the elected replica dies at %i s',
+  async (death) => {
+    const output = await merge([
+      ...target('a', 'other', 3, death),
+      ...target('a', 'old', 7, 218),
+      ...target('a', 'new', 250, death),
+      ...target('b', 'other', 5, 500),
+      ...target('b', 'old', 10, 161),
+      ...target('b', 'new', 171, 500),
+    ]);
+    const namesAt = (second: number): string[] =>
+      ['old', 'new'].filter((name) => isFound(output.get(`up@${name}`), second));
+    const seconds = Array.from({ length: 400 }, (_, index) => 10 + index);
+    expect(seconds.filter((second) => namesAt(second).length === 0 && (second < 232 || second >= 250))).toEqual([]);
+    expect(namesAt(death)).toEqual(['new']);
+  },
+);

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 
-import { SETTINGS } from '../support/pipeline.ts';
-import { heldUp, merge, type Point, type Request, scrapes, without } from './pair.ts';
+import { merge, type Point, type Request, scrapes, without } from './pair.ts';
 
 const END = 600;
 /** A series of replica a every 10 s, and of replica b four seconds later. */
@@ -20,57 +19,16 @@ const withUp = (requests: readonly Request[]): Request[] =>
   }));
 
 /** Returns the timestamps of a series in a span of time, with `!` for a stale marker. */
-async function between(
-  from: number,
-  until: number,
-  requests: readonly Request[],
-  series = 'x',
-  settings = SETTINGS,
-): Promise<string> {
-  const samples = ((await merge(requests, settings)).get(series) ?? []).filter(({ at }) => at >= from && at <= until);
+async function between(from: number, until: number, requests: readonly Request[], series = 'x'): Promise<string> {
+  const samples = ((await merge(requests)).get(series) ?? []).filter(({ at }) => at >= from && at <= until);
   return samples.map(({ at, value }) => `${at}${value === 'stale' ? '!' : ''}`).join(' ');
 }
-
-describe('a hole', () => {
-  test.each([150, 300])(
-    'waits for a queue whose backlog follows another by 20 s, after an outage until %i s',
-    async (end) => {
-      const a = heldUp(without(ofA(), 100, 130), 100, end);
-      const b = [...heldUp(ofB(), 100, end + 50), ...heldUp(alive('b'), 100, end + 30)];
-      expect(await between(90, 125, [...a, ...b])).toBe('90 104 114 124');
-    },
-  );
-
-  test('waits for a standby that has been silent for two minutes only if the operator has set the window', async () => {
-    const requests = [...without(ofA(), 100, 230), ...alive('a'), ...heldUp(ofB(), 100, 260)];
-    expect(await between(90, 125, requests)).toBe('90');
-    expect(await between(90, 125, requests, 'x', SETTINGS)).toBe('90 104 114 124');
-  });
-
-  test('after a stale marker is filled from the replica that has the series again first', async () => {
-    const a = [...without(ofA(), 100, 160), marker('a', 100)];
-    const b = [...without(ofB(), 100, 130), marker('b', 104)];
-    expect(await between(90, 155, withUp([...a, ...b]))).toBe('90 100! 134 144 154');
-  });
-});
 
 describe('a stale marker', () => {
   test('does not wait for a standby that has ended the target too, which resumes it', async () => {
     const a = [...without(ofA(), 100, 120), marker('a', 100)];
     const b = [...without(ofB(), 90, 100), marker('b', 94)];
     expect(await between(90, 115, withUp([...a, ...b]))).toBe('90 100! 104 114');
-  });
-
-  test('does not wait for a silent standby, whose backlog then resumes the target', async () => {
-    const a = [...ofA(100), marker('a', 100), ...alive('a')];
-    expect(await between(90, 115, [...a, ...heldUp(ofB(), 100, 112)])).toBe('90 104 114');
-    expect(await between(90, 115, [...a, ...heldUp(ofB(), 100, 125)])).toBe('90 100! 104 114');
-  });
-
-  test('waits only half a minute for a silent standby if the operator has set the window', async () => {
-    const a = [...ofA(100), marker('a', 100), ...alive('a')];
-    expect(await between(90, 115, [...a, ...heldUp(ofB(), 100, 125)], 'x', SETTINGS)).toBe('90 104 114');
-    expect(await between(90, 115, [...a, ...heldUp(ofB(), 100, 150)], 'x', SETTINGS)).toBe('90 100! 104 114');
   });
 
   test('does not hide that its replica has the series again long before another', async () => {
@@ -85,11 +43,6 @@ describe('a stale marker', () => {
       ...alive(replica),
     ];
     expect(await between(-2910, -2680, [...delayed('a', 0), ...delayed('b', 4)])).toBe('-2910 -2700 -2690 -2680');
-  });
-
-  test('is not added for a standby whose backlog still comes in time', async () => {
-    const requests = [...alive('a'), ...heldUp(ofB(), 200, 310)];
-    expect(await between(190, 225, requests, 'x', SETTINGS)).toBe('194 204 214 224');
   });
 });
 
@@ -106,18 +59,6 @@ describe('a counter of a standby whose clock is ahead', () => {
     const requests = [...without(ofA(END, 'x_total'), 100, 200), ...alive('a'), ...ahead(90, 25)];
     expect(await between(90, 200, requests, 'x_total')).toBe('90 200');
   });
-
-  test('does not fall after its own stale marker', async () => {
-    // Here it is the elected replica's clock that is behind.
-    const a = [...scrapes('a', 'x_total', { every: 10, from: 28, until: 120, delay: 28 }), ...alive('a')];
-    const b = [...without(ofB(END, 'x_total'), 90, 100), marker('b', 94, 'x_total')];
-    expect(await between(90, 125, [...a, ...b], 'x_total')).toBe('90 124');
-  });
-
-  test('does not fall after a stale marker', async () => {
-    const a = [...ofA(100, 'x_total'), one('a', 92, ['x_total', 92, 'stale']), ...alive('a')];
-    expect(await between(90, 120, [...a, ...ahead(END)], 'x_total')).toBe('90 92! 109 119');
-  });
 });
 
 test.each([110, 120, 130, 140, 150, 160])(
@@ -132,11 +73,3 @@ test.each([110, 120, 130, 140, 150, 160])(
     expect(await between(90, 170, requests, 'x_total')).toBe('90 99 109 119 129 139 149 159 169');
   },
 );
-
-test('a series whose first two samples lie on either side of a failover is not doubled', async () => {
-  const slow = (replica: string, from: number): Request[] => scrapes(replica, 'x', { every: 120, from, until: END });
-  // Replica a is replaced because its other job stops, and still has the second sample.
-  const a = [...slow('a', 0), ...without(alive('a'), 10, END)];
-  const b = [...slow('b', 130), ...alive('b')];
-  expect(await between(0, 250, [...a, ...b])).toBe('0 120 250');
-});

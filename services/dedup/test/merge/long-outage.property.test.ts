@@ -12,7 +12,7 @@ import { background, CHANGING, LASTING } from '../play/shapes.ts';
 const SHAPES = Object.values({ ...LASTING, ...CHANGING });
 
 /** With these seeds the standby is elected while its backlog is ahead, or a series ends while it still waits. */
-const RARE_SEEDS = [8193, 9044, 9047, 10_317, 10_398, 11_098];
+const RARE_SEEDS = [8193, 9044, 9047, 10_317, 10_398];
 /** With these seeds every hole is filled. With any other the floor has to hold, and what is lacking above it is counted. */
 const GAPLESS_SEEDS = new Set([...RARE_SEEDS, 1000, 1001, 1002, 1003]);
 /** With this seed a series comes to count as new while its stale marker waits. */

@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { singleKey } from '@tandem/records';
 
 import { clockRecord, createInstance, emitted, recordOf, runToEnd, T0, TOPICS } from '../support/pipeline.ts';
@@ -30,26 +30,8 @@ async function timesOf(records: readonly TestRecord[]): Promise<readonly number[
   return emitted(storage).flatMap((sample) => (sample.startsWith('x@') ? Number(sample.slice(2)) : []));
 }
 
-// Longer pauses make the elected replica's end look usual. That must not change when the merge forgets them, six
-// minutes later: a scrape that came out then would change alerts that are held.
-describe.each([
-  ['steady', [], 206],
-  ['uneven', [100, 140], 200],
-])('after the death of an elected replica whose requests were %s', (_, delayed: readonly number[], last) => {
-  const pair = [
-    ...every(5, 0, 200).map((at) =>
-      recordOf({ at: delayed.includes(at) ? at + 4 : at, replica: 'b', samples: [['x', at]] }),
-    ),
-    ...every(5, 1, 206).map((at) => scrape(at, 'a')),
-  ];
-
-  test('no fill follows the newer samples of a standby that has dropped its replica label', async () => {
-    const times = await timesOf([...pair, ...every(5, 211, 250).map((at) => agentScrape(at, 'x'))]);
-    expect(times).toEqual(times.toSorted((a, b) => a - b));
-  });
-
-  test(`beside an agent with other series, the last scrape is that of second ${last}`, async () => {
-    const times = await timesOf([...pair, ...every(5, 211, 250).map((at) => agentScrape(at, 'y'))]);
-    expect(times.at(-1)).toBe(last);
-  });
+test('no fill follows the newer samples of a standby that has dropped its replica label', async () => {
+  const pair = [...every(5, 0, 200).map((at) => scrape(at, 'b')), ...every(5, 1, 206).map((at) => scrape(at, 'a'))];
+  const times = await timesOf([...pair, ...every(5, 211, 250).map((at) => agentScrape(at, 'x'))]);
+  expect(times).toEqual([...every(5, 0, 200), ...every(5, 211, 250)]);
 });

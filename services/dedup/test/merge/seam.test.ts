@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { ReadRequest, RecordBatch } from '@tandem/log';
-import { createMetrics, type LogFields, type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
+import { createMetrics } from '@tandem/runtime/telemetry';
 
 import type { TallyRow } from '../../src/output/tally.ts';
 import { ledgerOf } from '../support/ledger.ts';
@@ -19,7 +18,7 @@ import {
 import { ScriptedLeases } from '../support/scripted-leases.ts';
 import { type ClientOptions, SimulatedLog, SimulatedStorage, type StepOutcome } from '../support/simulated-log.ts';
 
-const SERIES = ['s0', 's1'];
+const SERIES = ['s0', 'up'];
 /** These settings commit every few records. */
 const SMALL = { ...SETTINGS, commitBytes: 100 };
 
@@ -39,24 +38,13 @@ function pair(cluster: string, diedAt: number, until: number): readonly TestRequ
   return sent;
 }
 
-/** Counts long reads of `deduped`. */
-class CountingLog extends SimulatedLog {
-  scans = 0;
-
-  override read(request: ReadRequest): AsyncIterable<RecordBatch> {
-    const { topic, from, until = Infinity } = request;
-    if (topic === TOPICS.deduped && until - from > 100) this.scans++;
-    return super.read(request);
-  }
-}
-
-async function runDedup(sent: readonly TestRequest[], client: ClientOptions = {}, logger: Logger = NO_LOGGER) {
+async function runDedup(sent: readonly TestRequest[], client: ClientOptions = {}) {
   const storage = new SimulatedStorage();
   const inOrder = sent.toSorted((one, other) => one.at - other.at);
   storage.append(TOPICS.samples, 0, inOrder.map(recordOf));
   const metrics = createMetrics({ version: 'test', processMetrics: false });
   const log = new SimulatedLog(storage, client);
-  await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases(), metrics, logger }), log);
+  await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases(), metrics }), log);
   return { storage, text: await metrics.render() };
 }
 
@@ -66,7 +54,6 @@ describe('a seam', () => {
     const times = [0, 10, 20, 30, 40, 53, 63, 73, 83, 93, 103, 113];
     expect(emitted(storage)).toEqual(times.flatMap((at) => SERIES.map((series) => `${series}@${at}`)));
     expect(text).toContain('tandem_dedup_seams_total 1');
-    expect(text).toContain('tandem_dedup_seams_catching_up 0');
     expect(text).toMatch(/tandem_dedup_filled_samples_total [1-9]/);
   });
 
@@ -79,28 +66,6 @@ describe('a seam', () => {
     // The last entry is the stale marker, one interval after a's last sample.
     expect(only).toEqual(['only@0', 'only@10', 'only@20', 'only@30', 'only@40', 'only@50']);
     expect(text).toContain('tandem_dedup_orphan_stale_markers_total 1');
-  });
-
-  test('many orphans are looked up together in a few scans of the output', async () => {
-    // Each series has its own request, half a second after the previous one.
-    const one = (replica: string, at: number, name: string): TestRequest => ({
-      at: at + 1,
-      replica,
-      samples: [[name, at]],
-    });
-    const sent = Array.from({ length: 450 }, (_, i) => [
-      ...(i < 100 ? [one('a', i / 2, `only${i % 20}`)] : []),
-      one('b', i / 2 + 0.25, `s${i % 20}`),
-    ]).flat();
-    const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, sent.map(recordOf));
-    const log = new CountingLog(storage);
-    await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases() }), log);
-    const ends = emitted(storage).filter((sample) => /^only\d+@(49\.5|5\d(\.5)?)$/.test(sample));
-    expect(ends.length).toBeGreaterThanOrEqual(20);
-    // The scans load the seam, look up old repeats, and find the orphans, which fall due within 10 s on a 15 s
-    // schedule.
-    expect(log.scans).toBeLessThanOrEqual(6);
   });
 
   test('an orphan scraped once a minute is marked even if it is due after the seam closes', async () => {
@@ -169,34 +134,4 @@ describe('a seam', () => {
     const clusters = bodiesOf(storage).map(({ headers }) => headers['cluster']);
     expect(clusters.lastIndexOf('c')).toBeLessThan(clusters.length - 1000);
   });
-
-  test('the failover is logged with the new replica', async () => {
-    const lines: (readonly [LogFields, string])[] = [];
-    const logger: Logger = { ...NO_LOGGER, info: (fields, message) => lines.push([fields, message]) };
-    await runDedup(pair('c', 50, 120), {}, logger);
-    expect(lines).toContainEqual([
-      expect.objectContaining({ cluster: 'c', replica: 'b', epoch: 2 }),
-      'caught up with the newly elected replica',
-    ]);
-  });
-});
-
-// A process that is busy for longer than its session loses the partition, and its next owner would fare no better.
-test('other work goes on while the targets of a large cluster move', async () => {
-  const turnsWith = async (targets: number): Promise<number> => {
-    const samplesAt = (at: number): Sample[] => Array.from({ length: targets }, (_, target) => [`s${target}`, at]);
-    const sent = pair('c', 30, 90).map((request) => ({ ...request, samples: samplesAt(request.at - 1) }));
-    const storage = new SimulatedStorage();
-    storage.append(TOPICS.samples, 0, sent.map(recordOf));
-    let turns = 0;
-    let counting = setImmediate(function count() {
-      turns++;
-      counting = setImmediate(count);
-    });
-    const log = new SimulatedLog(storage, {});
-    await runToEnd(storage, createInstance({ log, leases: new ScriptedLeases() }), log);
-    clearImmediate(counting);
-    return turns;
-  };
-  expect((await turnsWith(2000)) - (await turnsWith(2))).toBeGreaterThan(100);
 });

@@ -1,4 +1,4 @@
-// The elected replica restarts, dies or misses scrapes while the standby scrapes everything. The store must have no gap,
+// The elected replica restarts or dies while the standby scrapes everything. The store must have no gap,
 // for each kind of target and rule in play/shapes.ts.
 
 import { describe, expect, test } from '@jest/globals';
@@ -7,28 +7,13 @@ import { Random, testSeed } from '@tandem/testing';
 import { NO_HANDOVERS, play, type Played, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Loop, Pair } from '../play/senders.ts';
-import { background, containers, LASTING } from '../play/shapes.ts';
+import { background, LASTING } from '../play/shapes.ts';
 
-type Fault = (loops: readonly Loop[], from: number, every: number) => Omit<Pair, 'seconds'>;
-
-function missing(how: 'down' | 'skipped', scrapes: number): Fault {
-  return (loops, from, every) => ({
-    loops: loops.map((loop) => {
-      // A rule is evaluated or not, but does not fail for one replica alone.
-      const shown = loop.labels === undefined ? 'skipped' : how;
-      const isMissed = (replica: string, at: number): boolean =>
-        replica === 'a' && at >= from && at < from + scrapes * every;
-      return { ...loop, shows: (replica, at) => (isMissed(replica, at) ? shown : loop.shows(replica, at)) };
-    }),
-  });
-}
+type Fault = (loops: readonly Loop[], from: number) => Omit<Pair, 'seconds'>;
 
 const FAULTS: Readonly<Record<string, Fault>> = {
   'restarts for 12 s': (loops, from) => ({ loops, stops: { a: [from, from + 12] } }),
   dies: (loops, from) => ({ loops, stops: { a: [from, Infinity] } }),
-  'fails one scrape': missing('down', 1),
-  'fails six scrapes': missing('down', 6),
-  'skips three scrapes': missing('skipped', 3),
 };
 
 /** Returns the series whose widest gap is wider than the promise, which allows one missing sample with an own timestamp. */
@@ -52,9 +37,9 @@ function gapsIn({ sent, stored }: Played, every: number, until: number): readonl
 
 async function gapsOf(fault: string, shape: keyof typeof LASTING, seed: number): Promise<readonly string[]> {
   const random = new Random(seed * 1000 + 31 * fault.length + shape.length);
-  const every = random.pick([5, 15, 15, 30]);
+  const every = random.pick([15, 15, 30]);
   const from = 200 + random.between(0, 30);
-  const pair = FAULTS[fault]?.(LASTING[shape](random, 0, every), from, every);
+  const pair = FAULTS[fault]?.(LASTING[shape](random, 0, every), from);
   if (pair === undefined) throw new Error(`there is no fault "${fault}"`);
   const until = from + 6 * every + 30;
   const whole = {
@@ -75,10 +60,6 @@ describe.each(Object.keys(FAULTS))('an elected replica that %s', (fault) => {
   );
 });
 
-test("a failed scrape is filled although a standby has just filled its neighbour's at the same moment", async () => {
-  expect(await gapsOf('fails one scrape', 'several scrapes with one job and instance', 9_152_678)).toEqual([]);
-});
-
 describe.each(Object.entries(FAULTS))('an elected vmagent that %s', (_, fault) => {
   test.each([
     ['none', Infinity],
@@ -91,46 +72,13 @@ describe.each(Object.entries(FAULTS))('an elected vmagent that %s', (_, fault) =
       phases: { a: 6.5, b: 11.4 },
       shows: (_replica, at) => [...(at < endsAt ? ['brief'] : []), 'size', 'load'].map((name) => [name, {}, at]),
     };
-    const pair = fault([target], 200, 15);
+    const pair = fault([target], 200);
     const whole = { ...pair, loops: [...background(), ...pair.loops], seconds: 440, isVmagent: true };
     const { stored } = await play(whole, 2, NO_HANDOVERS);
     const markers = stored.filter(({ value }) => value === 'stale').map(({ labels }) => labels['__name__']);
     expect(markers).toEqual(endsAt === Infinity ? [] : ['brief']);
     expect(widestGap(stored)).toBeLessThanOrEqual(22.5);
   });
-});
-
-test('old timestamps are filled although the up of the restarted replica has long been back', async () => {
-  const target: Loop = {
-    labels: { job: 'stamped', instance: 'host' },
-    every: 5,
-    phases: { a: 4.7, b: 4.9 },
-    shows: (replica, at) => {
-      const stampedAt = Math.floor((at - 15) / 10) * 10;
-      // Prometheus sends no sample from before its start.
-      return replica === 'a' && at > 139 && stampedAt < 141 ? [] : [['size', {}, stampedAt, stampedAt]];
-    },
-  };
-  const { stored } = await play(
-    { seconds: 300, loops: [...background(), target], stops: { a: [139, 140.01] } },
-    2,
-    NO_HANDOVERS,
-  );
-  expect(widestGap(named(stored, 'size'))).toBe(10);
-});
-
-test('a target that is scraped every ten minutes is filled beside fast ones', async () => {
-  const slow: Loop = {
-    labels: { job: 'slow', instance: 'host' },
-    every: 600,
-    phases: { a: 7, b: 333 },
-    shows: (replica, at) => (replica === 'a' && at === 1807 ? 'skipped' : [['size', {}, at]]),
-  };
-  const fast = { ...slow, labels: { job: 'fast', instance: 'host' }, every: 20, phases: { a: 1, b: 9 } };
-  const { stored } = await play({ seconds: 3100, loops: [slow, fast] }, 3);
-  const times = stored.filter(({ labels }) => labels['job'] === 'slow' && labels['__name__'] === 'size');
-  expect(times.at(-1)?.at).toBe(3007);
-  expect(widestGap(times)).toBeLessThanOrEqual(900);
 });
 
 describe.each([
@@ -204,23 +152,4 @@ test.each([
   }));
   const { sent, stored } = await play({ seconds: 120, loops: [...background(), ...loops] });
   expect(kubeletTimes(named(stored, 'up'), 0)).toEqual(kubeletTimes(named(sent.a, 'up'), 0));
-});
-
-test.each([
-  [1, 3],
-  [3, 1],
-  [2, 10],
-  [10, 2],
-])('failed scrapes of containers at %d s are filled, although a scrape at %d s shares their up', async (own, other) => {
-  const linesAt = containers(new Random(own), 0);
-  const labels = { job: 'kubelet', instance: 'node' };
-  const shows: Loop['shows'] = (replica, at) => (replica === 'a' && at > 150 && at < 195 ? 'down' : linesAt(at));
-  const loops = [
-    ...background(),
-    ...sharingUp([other], [other + 4]),
-    { labels, every: 15, phases: { a: own, b: own + 4 }, shows },
-  ];
-  const { sent, stored } = await play({ seconds: 300, loops }, 2, NO_HANDOVERS);
-  const gapOf = (samples: readonly Stored[]): number => widestGap(named(samples, 'container_cpu_seconds_total'));
-  expect(gapOf(stored)).toBeLessThanOrEqual(gapOf(sent.b) + 4);
 });

@@ -1,18 +1,12 @@
-// A standby may add to the elected replica's targets, but never a second version of one.
+// A standby continues the elected replica's targets, but never adds a second version of one.
 
 import { describe, expect, test } from '@jest/globals';
 import { Random, testRuns, testSeed } from '@tandem/testing';
 
-import { throughService } from '../play/drivers.ts';
-import { NO_HANDOVERS, play as playWith, type Stored } from '../play/play.ts';
+import { NO_HANDOVERS, play, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Labels, Line, Loop, Replica } from '../play/senders.ts';
 import { background, containers, phasesOf } from '../play/shapes.ts';
-import { SETTINGS } from '../support/pipeline.ts';
-
-/** A second version can come out most easily where a standby may add targets. */
-const play: typeof playWith = (pair, takeovers, settings, drive) =>
-  playWith(pair, takeovers, { ...(settings ?? SETTINGS) }, drive);
 
 const LINES: readonly Line[] = [
   ['memory', {}, 16],
@@ -98,7 +92,8 @@ describe('a job that the elected replica renames in a short restart', () => {
   });
 
   test('ends under its old name if the standby has filled only the `up` of a target', async () => {
-    expect(excess(await renamed('node', 'machines'), 'memory', 3, 700).length).toBeLessThanOrEqual(30);
+    // A target stays open for an interval and six seconds after the return, and its marker comes an interval later.
+    expect(excess(await renamed('node', 'machines'), 'memory', 3, 700).length).toBeLessThanOrEqual(36);
   });
 });
 
@@ -237,7 +232,7 @@ test.each([
   },
 );
 
-test('a move does not wait for a series that the new replica has ended a scrape earlier', async () => {
+test('a series that replaces another while the elected replica is away begins with the standby’s first sample', async () => {
   const state: Loop = {
     labels: { job: 'state', instance: 'host' },
     every: 15,
@@ -249,25 +244,8 @@ test('a move does not wait for a series that the new replica has ended a scrape 
   };
   const { stored } = await play({ seconds: 200, loops: [...background(), state], stops: { a: [111, Infinity] } });
   const first = named(stored, 'pod_info').find(({ labels }) => labels['ip'] === 'new');
-  expect(first?.at).toBe(126.6);
+  expect(first?.at).toBe(111.6);
   expect(first?.arrivedAt).toBeLessThan(135);
-});
-
-test('a skipped scrape is filled at once, although a series has lived only for the scrape before it', async () => {
-  const state: Loop = {
-    labels: { job: 'state', instance: 'host' },
-    every: 15,
-    phases: { a: 6.2, b: 12.1 },
-    shows: (replica, at) => {
-      if (replica === 'a' && at > 105 && at < 120) return 'skipped';
-      const brief: readonly Line[] = at > 85 && at < 100 ? [['pod_info', { pod: 'brief' }, 1]] : [];
-      return [['nodes', {}, 3], ...brief];
-    },
-  };
-  const { stored } = await play({ seconds: 200, loops: [...background(), state] }, 2, NO_HANDOVERS);
-  const filled = named(stored, 'nodes').find(({ at }) => at > 100);
-  expect(filled?.at).toBe(117.1);
-  expect(filled?.arrivedAt).toBeLessThan(135);
 });
 
 describe('a target that only the standby has', () => {
@@ -279,17 +257,7 @@ describe('a target that only the standby has', () => {
     shows: (replica, at) => (has(replica, at) ? LINES : undefined),
   });
 
-  test('is added from its first scrape on, with the series whose labels do not name it', async () => {
-    const loop = only((replica, at) => replica === 'b' && at > 100);
-    const { stored, sent } = await play({ seconds: 300, loops: [...background(), loop] }, 3);
-    const times = (all: readonly Stored[], name: string): unknown =>
-      named(all, name)
-        .map(({ at }) => at)
-        .filter((at) => at < 280);
-    for (const name of ['memory', 'node:memory']) expect(times(stored, name)).toEqual(times(sent.b, name));
-  });
-
-  test('is left out and counted by default, so a replica that scrapes itself later makes no counter fall', async () => {
+  test('is left out, so a replica that scrapes itself later makes no counter fall', async () => {
     const own = (replica: Replica, at: number): readonly Line[] => [
       ['queries_total', {}, (replica === 'b' ? 9e6 : 0) + at],
     ];
@@ -297,21 +265,15 @@ describe('a target that only the standby has', () => {
       ...only(() => true),
       shows: (replica, at) => (at > (replica === 'b' ? 100 : 300) ? own(replica, at) : undefined),
     };
-    const texts: string[] = [];
-    const service = throughService((text) => texts.push(text));
-    const { stored, sent } = await playWith({ seconds: 450, loops: [...background(), loop] }, 2, SETTINGS, service);
+    const { stored, sent } = await play({ seconds: 450, loops: [...background(), loop] }, 2);
     const values = (all: readonly Stored[]): unknown => named(all, 'queries_total').map(({ value }) => value);
     expect(values(stored)).toEqual(values(sent.a));
-    expect(texts[0]).toContain('tandem_dedup_left_out_targets 1');
   });
 
   test.each([true, false])('stays removed if the elected replica has removed it (with up: %s)', async (hasUp) => {
     const loop = only((replica, at) => replica === 'b' || at < 100, hasUp);
-    let metrics = '';
-    const service = throughService((text) => (metrics = text));
-    const { stored } = await play({ seconds: 1000, loops: [...background(), loop] }, 3, NO_HANDOVERS, service);
+    const { stored } = await play({ seconds: 1000, loops: [...background(), loop] }, 3, NO_HANDOVERS);
     expect(named(stored, 'memory').at(-1)).toMatchObject({ at: 108.302, value: 'stale' });
-    expect(metrics).toContain('tandem_dedup_left_out_targets 1');
   });
 });
 
@@ -355,21 +317,3 @@ test('an exporter whose pod has moved is never there twice, also while the stand
   expect(excess(stored, 'pod_info', 1, 200)).toEqual([]);
   expect(secondsBetween(60, 200).filter((at) => instant(stored, at, 'live').length > 1).length).toBeLessThanOrEqual(1);
 });
-
-test.each([1, 3])(
-  'a series that went while the elected replica restarted ends with its next scrape (%i queues)',
-  async (shards) => {
-    const shows: Loop['shows'] = (_, at) => [
-      ['pod_info', { ip: at < 130 ? 'old' : 'new' }, 1],
-      ['nodes', {}, 3],
-    ];
-    const loop = { labels: { job: 'state', instance: 'host' }, every: 30, phases: { a: 4, b: 17 }, shows };
-    const { stored } = await play(
-      { seconds: 300, loops: [...background(), loop], stops: { a: [131, 135] }, shards },
-      2,
-    );
-    const info = named(stored, 'pod_info');
-    expect(secondsBetween(5, 290).filter((at) => instant(info, at, 'afterwards').length !== 1)).toEqual([]);
-    expect(widestGap(named(stored, 'nodes'))).toBe(30);
-  },
-);

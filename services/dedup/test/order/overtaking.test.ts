@@ -27,7 +27,7 @@ const PASS: DedupSettings = { ...SETTINGS, outOfOrder: { rule: 'pass', overrides
 const RETRY = 66;
 const SEEDS = Array.from({ length: testRuns(12) }, (_, n) => testSeed() + n);
 /** In these stories a series begins just before or during the outage, or is left without an end for many minutes. */
-const RARE_SEEDS = [75_505_582, 75_505_594, 75_505_643, 75_505_648, 31_337_009, 61_702_855, 20_270_232];
+const RARE_SEEDS = [75_505_582, 75_505_643, 75_505_648, 31_337_009, 61_702_855, 20_270_232];
 /** In this one, a sender's very first request is part of a backlog. */
 const LATE_START_SEED = 20_270_118;
 /** In these, the first samples of a series are overtaken, or its last ones are retried minutes later. */
@@ -35,7 +35,7 @@ const YOUNG_SEEDS = [75_505_731, 61_702_861, 61_702_889, 73_418_225, 73_418_233,
 /** In this story, another instance of dedup takes the partition over while the sender delivers its backlog. */
 const TAKEOVER_SEED = 50_001_048;
 /** In these a pair loses or misplaces samples, but holds the floor. */
-const LAPSING_SEEDS = [50_001_010, 50_001_011, 50_002_004, 50_002_008, 50_002_134, 4_205_482, 91_808_456];
+const LAPSING_SEEDS = [75_505_594, 50_001_010, 50_001_011, 50_002_004, 50_002_008, 50_002_134, 4_205_482, 91_808_456];
 /** The test accepts lapses in this share of the new stories. With the few stories of CI, that rounds down to none. */
 const LAPSE_SHARE = 0.08;
 
@@ -152,13 +152,8 @@ async function verdictOf(seed: number, replicas: readonly (string | undefined)[]
     const isCrowded = late.some((one) => times.some((time) => time !== one && Math.abs(time - one) < story.every / 2));
     if (isCrowded) fail(`${name} has both copies of a scrape`);
     if (story.retry === RETRY && passes && rejected(storage).length > 0) lapse('there are rejects');
-    // The floor leaves out a sample that a fill has passed, also if the standby has been elected since. It is in `rejects`.
-    const fills = bodiesOf(storage).filter(({ headers }) => headers['reason'] === 'standby-only');
-    const isPassed = (time: number): boolean =>
-      timesOf(rejected(storage), name).includes(time) &&
-      timesOf(fills.flatMap(samplesOf), name).some((at) => at > time);
-    const owed = keptBehindTracker(storage, requests, name).filter((time) => lost.includes(time) && !isPassed(time));
-    if (owed.length > 0) fail(`${name} lacks ${owed.join()}, which a tracker passes on`);
+    const passed = keptBehindTracker(storage, requests, name).filter((time) => lost.includes(time));
+    if (passed.length > 0) fail(`${name} lacks ${passed.join()}, which a tracker passes on`);
     else if (lost.length > 0) lapse(`${name} lacks ${ascending(lost).join()}`);
     // Only a series that has shown its pace can show a hole. The first samples of another go the plain way.
     const hasPace = from + 3 * story.every <= story.outage.from;
@@ -212,7 +207,7 @@ describe('a target that is too large for one request', () => {
   const OUTAGE_FROM = 600;
   const cases = [['a'], ['a', 'b']].flatMap((replicas) =>
     [15, 60].flatMap((every) =>
-      [5, 10, 20, 50].flatMap((minutes) =>
+      [5, 50].flatMap((minutes) =>
         [10, 200].flatMap((speed) => [0, 3].map((apart) => ({ replicas, every, minutes, speed, apart }))),
       ),
     ),

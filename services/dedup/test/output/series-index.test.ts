@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { SeriesTable } from '@tandem/prometheus/series';
 
 import { EmittedTargets } from '../../src/output/emitted-targets.ts';
+import { BodySamples } from '../../src/output/body-samples.ts';
 import { SeriesIndex } from '../../src/output/series-index.ts';
 
 const HOUR = 3_600_000;
@@ -56,12 +57,15 @@ describe('SeriesIndex', () => {
     for (let i = 0; i < 10_000; i++) table.advance(i, 2, 3 * HOUR);
     index.advanced('k', 3 * HOUR);
     const targets = index.targets('k');
-    for (let row = 0; row < table.size; row++) targets.link(targets.open(row < 5 ? 0 : 1 + (row % 2)), row);
+    const samples = new BodySamples(table.size);
+    const rows = Array.from({ length: table.size }, (_, row) => row);
+    samples.words.set(rows.flatMap((row) => [table.high(row), table.low(row), 0, 0]));
+    targets.noteBody(samples, { keys: rows.map((row) => (row < 5 ? 0 : 1 + (row % 2))), counts: rows.map(() => 1) });
     index.prune('k');
     expect([...targets.all.keys()].sort()).toEqual([1, 2]);
-    const rows = targets.rowsOf(targets.open(2), () => true);
-    expect(new Set(rows.map((row) => table.high(row) % 2))).toEqual(new Set([1]));
-    expect(rows).toHaveLength(5000);
+    const kept = targets.rowsOf(2);
+    expect(new Set(kept.map((row) => table.high(row) % 2))).toEqual(new Set([1]));
+    expect(kept).toHaveLength(5000);
     expect(index.size).toBe(10_000);
     expect(index.floorMs('k')).toBe(2 * HOUR - 1);
     expect(index.table('k').get(5, 2)).toBe(3 * HOUR);

@@ -13,7 +13,7 @@ const SEEDS = Array.from({ length: 48 }, (_, i) => 1_000_001 + i);
 
 describe('a simulated world', () => {
   test.each(SEEDS)(
-    'with seed %i holds the floor, and keeps both promises for every target if it is weekly',
+    'with seed %i holds the floor, and is in nothing worse than the tracker if it is weekly',
     async (seed) => {
       const simulation = await simulate(seed);
       expect(failuresOf(simulation).length === 0 ? '' : traceOf(simulation)).toBe('');
@@ -31,10 +31,11 @@ describe('a simulated world', () => {
     expect(clusters.some(isSingle)).toBe(true);
   });
 
-  test('has a gap behind the tracker if the elected replica is killed', async () => {
-    const { world, trackerLapses } = await simulate(72, { isQuick: true });
+  test('has a gap only behind the tracker if the elected replica is killed', async () => {
+    const { world, lapses, trackerLapses } = await simulate(72, { isQuick: true });
     expect(world.stories).toEqual(['kill']);
     expect(trackerLapses.some(({ rule }) => isGap(rule))).toBe(true);
+    expect(lapses).toEqual([]);
   });
 
   test('keeps the samples that were overtaken after an outage, of a pair and of a single sender', async () => {

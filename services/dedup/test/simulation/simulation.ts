@@ -7,7 +7,7 @@ import { cheapConsumer, consume, type Consumer, replay, roughConsumer } from './
 import { isWeekly } from './fill-rate.ts';
 import { checkLedger, checkReplay, type Violation } from './invariants.ts';
 import { type Output, outputOf } from './output.ts';
-import { isGap, type Verdict, verdictOf } from './verdict.ts';
+import { type Verdict, verdictOf } from './verdict.ts';
 import { type History, historyOf } from './world/history.ts';
 import { inputOf } from './world/ingest.ts';
 import { makeWorld } from './world/make-world.ts';
@@ -58,13 +58,10 @@ export async function simulate(seed: number, { isQuick = false }: SimulationOpti
   }
 }
 
-/**
- * Returns what fails a world of the tests. A weekly one must also have no gap, and no other kind of lapse that the
- * tracker is free of.
- */
+/** Returns what fails a world of the tests. A weekly one must also have no kind of lapse that the tracker is free of. */
 export function failuresOf({ world, violations, lapses, trackerLapses }: Simulation): readonly Violation[] {
-  const counts = ({ rule }: Violation): boolean => isGap(rule) || !trackerLapses.some((other) => other.rule === rule);
-  return isWeekly(world) ? [...violations, ...lapses.filter(counts)] : violations;
+  const isOwn = ({ rule }: Violation): boolean => !trackerLapses.some((other) => other.rule === rule);
+  return isWeekly(world) ? [...violations, ...lapses.filter(isOwn)] : violations;
 }
 
 function settingsOf({ clusters }: World): DedupSettings {

@@ -118,13 +118,14 @@ function emittedTimes(storage: SimulatedStorage, name: string): readonly string[
   );
 }
 
-const FILLED = '10 20 30 42+ 52+ 62+ 72+ 82+ 92+ 100+ 110'.split(' ');
+const FILLED = '10 20 30 40! 42+ 50! 52+ 60! 62+ 70! 72+ 80! 82+ 90! 92+ 100 110'.split(' ');
 
 describe('a spread cluster whose elected replica cannot scrape a target', () => {
-  test('is filled and handed back at the same scrapes in all shards, without markers', async () => {
+  test('is filled and handed back in the shard that has its `up`', async () => {
     const storage = await played(SCENARIO);
     expect(emittedTimes(storage, 'requests').slice(0, FILLED.length)).toEqual(FILLED);
-    expect(emittedTimes(storage, 'temperature').slice(0, FILLED.length)).toEqual(FILLED);
+    const plain = FILLED.filter((time) => !time.endsWith('+'));
+    expect(emittedTimes(storage, 'temperature').slice(0, plain.length)).toEqual(plain);
     expect(emittedTimes(storage, 'up')).toEqual(Array.from({ length: 20 }, (_, i) => `${10 * (i + 1)}`));
   });
 
@@ -132,8 +133,7 @@ describe('a spread cluster whose elected replica cannot scrape a target', () => 
     const bytesOf = (storage: SimulatedStorage): readonly string[] =>
       bodiesOf(storage).map(({ headers, value }) => {
         const own = Object.entries(headers).filter(
-          ([name]) =>
-            !['high-ts', 'watermark', 'own-watermark', 'held-ts', 'held-marker-ts', 'behind-ts'].includes(name),
+          ([name]) => !['high-ts', 'watermark', 'own-watermark', 'held-ts', 'behind-ts'].includes(name),
         );
         return `${JSON.stringify(own)} ${Buffer.from(value ?? []).toString('base64')}`;
       });
@@ -146,7 +146,7 @@ describe('a spread cluster whose elected replica cannot scrape a target', () => 
     }
   });
 
-  test('reports each shard’s elected replica and fill', async () => {
+  test('reports each shard’s elected replica', async () => {
     const storage = new SimulatedStorage();
     const scenario = SCENARIO.filter(({ timestampMs }) => timestampMs < T0 + 70_000);
     storage.append(TOPICS.samples, 0, [...scenario, ...scraped('a', 70, false)]);
@@ -154,8 +154,7 @@ describe('a spread cluster whose elected replica cannot scrape a target', () => 
     const service = createInstance({ log, leases: new ScriptedLeases(), settings: SPREAD });
     await service.start(new AbortController().signal);
     await waitFor(() => isSettled(storage, service), 'everything to be committed');
-    const fill = { standby: 'b', series: 1, targets: 1, sinceMs: expect.any(Number) };
-    const followed = { tenant: 't', cluster: 'c', partition: 0, epoch: 1, elected: 'a', fill };
+    const followed = { tenant: 't', cluster: 'c', partition: 0, epoch: 1, elected: 'a' };
     expect(service.status().shards).toEqual([
       { ...followed, shard: 0 },
       { ...followed, shard: 1 },
@@ -163,35 +162,11 @@ describe('a spread cluster whose elected replica cannot scrape a target', () => 
     await service.stop();
   });
 
-  test('is filled from the same standby in all shards regardless of arrival order', async () => {
-    const third = (at: number): readonly TestRecord[] => scraped('c', at, true);
-    const records = [
-      ...elected('a', 1, 0),
-      ...[10, 20, 30].flatMap((at) => [
-        ...scraped('a', at, true),
-        // The two shards see the standbys in opposite order.
-        scraped('b', at + 2, true)[0],
-        third(at + 2)[1],
-        third(at + 2)[0],
-        scraped('b', at + 2, true)[1],
-      ]),
-      ...[40, 50, 60, 70].flatMap((at) => [
-        ...scraped('a', at, false),
-        ...scraped('b', at + 2, true),
-        ...third(at + 3),
-      ]),
-    ].filter((record) => record !== undefined);
-    const storage = await played(records);
-    const filled = ['10', '20', '30', '42+', '52+', '62+', '72+'];
-    expect(emittedTimes(storage, 'requests')).toEqual(filled);
-    expect(emittedTimes(storage, 'temperature')).toEqual(filled);
-  });
-
   test('stops filling when it turns vacant', async () => {
     const scenario = SCENARIO.filter(({ timestampMs }) => timestampMs < T0 + 70_000);
     const after = [...elected(null, 1, 70), ...scraped('b', 72, true), ...scraped('b', 82, true)];
     const storage = await played([...scenario, ...after]);
-    expect(emittedTimes(storage, 'temperature')).toEqual(['10', '20', '30', '42+', '52+', '62+']);
+    expect(emittedTimes(storage, 'requests')).toEqual('10 20 30 40! 42+ 50! 52+ 60! 62+'.split(' '));
   });
 
   test('stores its state at least every update timeout', async () => {

@@ -1,26 +1,52 @@
+import { QUEUES_APART_MS } from '@tandem/prometheus/series';
 import { isUpKey, upKeyOf } from '@tandem/remote-write';
 
 import type { OutputView } from './output-view.ts';
 import type { ListedRecord } from './recent-records.ts';
-import { type AwaitedUp, silentFromMs } from './rules.ts';
+import { type Heard, silentFromMs } from './rules.ts';
 
-/** When the elected replica last sent each target. It follows from the listed records. Times are log times, Unix ms. */
+/** When the replicas last sent what. It follows from the listed records. Times are log times, Unix ms. */
 export class Arrivals {
   readonly elected: string;
-  /** The arrival of the elected replica's newest record with an `up`. */
-  lastUpMs = -Infinity;
-  /** The elected replica's, by the key of the target. */
+  /** The elected replica's newest record with an `up`, any newest record, and that of each target by its key. */
+  #lastUpMs = -Infinity;
+  #lastMs = -Infinity;
   readonly #byKey = new Map<number, number>();
+  /** The newest record of each standby, and the newest of any that was no backlog. */
+  readonly #standbys = new Map<string, number>();
+  #standbyMs = -Infinity;
 
   constructor(elected: string, records: readonly ListedRecord[]) {
     this.elected = elected;
-    for (const record of records) if (record.replica === elected) this.note(record);
+    for (const record of records) this.note(record);
+  }
+
+  /** When the elected replica was last heard. If it sends `up`, only those count, because others can use its name. */
+  get heardMs(): number {
+    return this.#lastUpMs === -Infinity ? this.#lastMs : this.#lastUpMs;
+  }
+
+  /** The keys of the elected replica's targets. */
+  get keys(): Iterable<number> {
+    return this.#byKey.keys();
+  }
+
+  /** Of several standbys, the first by name fills for as long as it sends. Otherwise they would take turns in a series. */
+  get standby(): string | undefined {
+    const sinceMs = Math.max(...this.#standbys.values()) - QUEUES_APART_MS;
+    return [...this.#standbys].flatMap(([replica, heardMs]) => (heardMs >= sinceMs ? replica : [])).sort()[0];
   }
 
   note(record: ListedRecord): void {
-    const { arrivedMs, upMs } = record;
-    if (upMs !== -Infinity) this.lastUpMs = arrivedMs;
-    record.forEachTarget((key) => this.#byKey.set(key, arrivedMs));
+    const { replica, arrivedMs, upMs, isBacklog } = record;
+    if (replica === this.elected) {
+      this.#lastMs = arrivedMs;
+      if (upMs !== -Infinity) this.#lastUpMs = arrivedMs;
+      record.forEachTarget((key) => this.#byKey.set(key, arrivedMs));
+      return;
+    }
+    this.#standbys.set(replica, arrivedMs);
+    if (!isBacklog) this.#standbyMs = arrivedMs;
   }
 
   /** Returns when the elected replica last sent a target or its `up`. */
@@ -29,19 +55,19 @@ export class Arrivals {
   }
 
   /** Returns the log time from which the elected replica is silent, unless it sends an `up` before. */
-  silentFromMs(standbyMs: number, viewOf: () => OutputView): number {
-    return silentFromMs(this.lastUpMs, standbyMs, this.#awaitedUps(viewOf));
+  silentFromMs(viewOf: () => OutputView): number {
+    return silentFromMs(this.#lastUpMs, this.#standbyMs, this.#awaitedUps(viewOf));
   }
 
   sweep(fromMs: number): void {
     for (const [key, arrivedMs] of this.#byKey) if (arrivedMs < fromMs) this.#byKey.delete(key);
+    for (const [replica, arrivedMs] of this.#standbys) if (arrivedMs < fromMs) this.#standbys.delete(replica);
   }
 
-  *#awaitedUps(viewOf: () => OutputView): Generator<AwaitedUp> {
+  *#awaitedUps(viewOf: () => OutputView): Generator<Heard> {
     const view = viewOf();
     for (const [key, arrivedMs] of this.#byKey) {
-      if (isUpKey(key) && view.healthOf(key, this.elected).kind !== 'removed')
-        yield { arrivedMs, intervalMs: view.upIntervalMs(key) };
+      if (isUpKey(key)) yield { arrivedMs, intervalMs: view.steadyIntervalMs(key) };
     }
   }
 }

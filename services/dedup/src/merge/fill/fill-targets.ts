@@ -68,9 +68,14 @@ export async function fillTargets(context: FillContext, open: readonly OpenTarge
 /** Finds the targets of which the standby has something newer than the output. It reads only headers. */
 function dueTargets({ view, recent, standby }: FillContext, open: readonly OpenTarget[]): readonly DueTarget[] {
   const { table } = view;
-  const known = open.map((target) => ({ ...target, rows: view.currentRows(target.key) }));
-  const sinceOf = ({ rows, sinceMs }: (typeof known)[number]): number =>
-    Math.max(sinceMs, least(rows, (row) => table.lastMs(row)) + (isSupplied(view, standby, rows) ? 0 : 1));
+  const known = open.map((target) => {
+    const rows = view.currentRows(target.key).filter((row) => !view.isAbandoned(row, target.key, standby.leftAtMs));
+    return { ...target, rows };
+  });
+  const sinceOf = ({ rule, rows, sinceMs }: (typeof known)[number]): number => {
+    if (rows.length === 0) return rule.reason === 'election' ? Math.max(sinceMs, standby.leftAtMs) : Infinity;
+    return Math.max(sinceMs, least(rows, (row) => table.lastMs(row)) + (isSupplied(view, standby, rows) ? 0 : 1));
+  };
   const runsByKey = recent.runsOf(standby.replica, new Map(known.map((target) => [target.key, sinceOf(target)])));
   return known.flatMap(({ key, rule, rows }) => {
     const runs = runsByKey.get(key)?.filter(({ record }) => record.arrivedMs <= standby.untilMs) ?? [];

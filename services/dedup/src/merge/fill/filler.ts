@@ -44,8 +44,6 @@ export class Filler {
   readonly #state: StreamState;
   readonly #tableKey: string;
   #arrivals: Arrivals;
-  /** When each replica last sent a record that was no backlog. */
-  readonly #heardMs = new Map<string, number>();
   /** Targets of which a standby has more, and those of which the elected replica has from its time as a standby. */
   readonly #ofStandby: Pending = new Map();
   readonly #ofElected: Pending = new Map();
@@ -70,6 +68,10 @@ export class Filler {
     return this.#state.silentAtMs > this.#state.returnedAtMs;
   }
 
+  get electedHeardMs(): number {
+    return this.#arrivals.heardMs;
+  }
+
   /** The log time from which a tick has work even if no record comes, or `Infinity`. */
   get dueAtMs(): number {
     if (this.#state.elected === undefined) return Infinity;
@@ -82,19 +84,18 @@ export class Filler {
     if (elected === undefined) return;
     this.#arrivals = new Arrivals(elected.replica, this.recent.all);
     for (const key of this.#view().targets.all.keys()) {
-      this.#ofElected.set(key, -Infinity);
       this.#ofStandby.set(key, -Infinity);
       this.#foreign.set(key, -Infinity);
     }
+    if (this.#state.leftAtMs !== -Infinity) for (const key of this.#arrivals.keys) this.#ofElected.set(key, -Infinity);
   }
 
   /** Lists a record of any replica. */
   list(entry: ReplicaRecord, record: ListedRecord): void {
+    const isCatchingUp = this.#options.order.isCatchingUp(this.#tableKey, record.replica, record.arrivedMs);
+    record.isBacklog = isCatchingUp || entry.headers.resumed === true;
     this.recent.add(record);
-    const isBacklog =
-      entry.headers.resumed === true ||
-      this.#options.order.isCatchingUp(this.#tableKey, record.replica, record.arrivedMs);
-    if (!isBacklog) this.#heardMs.set(record.replica, record.arrivedMs);
+    this.#arrivals.note(record);
   }
 
   /** Fills the targets of a record of the elected replica before that passes. Returns a promise only if some are open. */
@@ -117,7 +118,6 @@ export class Filler {
     if (this.#state.elected === undefined) return;
     const isElected = record.replica === this.#arrivals.elected;
     const view = this.#view();
-    if (isElected) this.#arrivals.note(record);
     if (isElected && this.#isSilent && record.upMs !== -Infinity) this.#noticeReturn(position);
     const mayBeOvertaken = isElected && this.#isNewlyElected(position.nowMs) && this.#isCatchingUp(position.nowMs);
     this.#arrivedSamples += entry.headers.samples;
@@ -144,7 +144,6 @@ export class Filler {
   sweep(fromMs: number, series: number): void {
     this.recent.sweep(fromMs, LIST_BYTES + LIST_BYTES_OF_SERIES * series);
     this.#arrivals.sweep(fromMs);
-    for (const [replica, heardMs] of this.#heardMs) if (heardMs < fromMs) this.#heardMs.delete(replica);
   }
 
   #isCatchingUp(nowMs: number): boolean {
@@ -155,30 +154,19 @@ export class Filler {
     return new OutputView(this.#options.state.index, this.#tableKey);
   }
 
-  /** Of several standbys, the first by name fills for as long as it sends. Otherwise they would take turns in a series. */
-  get #standby(): string | undefined {
-    const heard = [...this.#heardMs].filter(([replica]) => replica !== this.#arrivals.elected);
-    const sinceMs = Math.max(...heard.map(([, heardMs]) => heardMs)) - QUEUES_APART_MS;
-    return heard.flatMap(([replica, heardMs]) => (heardMs >= sinceMs ? replica : [])).sort()[0];
-  }
-
   #silentFromMs(): number {
-    if (this.#isSilent) return Infinity;
-    let standbyMs = -Infinity;
-    for (const [replica, heardMs] of this.#heardMs) {
-      if (replica !== this.#arrivals.elected) standbyMs = Math.max(standbyMs, heardMs);
-    }
-    return this.#arrivals.silentFromMs(standbyMs, () => this.#view());
+    return this.#isSilent ? Infinity : this.#arrivals.silentFromMs(() => this.#view());
   }
 
   #noticeSilence(position: Position): void {
     if (position.nowMs < this.#silentFromMs()) return;
     const { stream, returnedAtMs } = this.#state;
     this.#state.silentAtMs = position.nowMs;
+    this.#state.leftAtMs = this.electedHeardMs;
     this.#state.returnedAtMs = Math.min(returnedAtMs, position.nowMs - 1);
     for (const key of this.#view().targets.all.keys()) this.#ofStandby.set(key, -Infinity);
     this.#options.store(stream.id, position);
-    const fields = { ...stream.name, elected: this.#arrivals.elected, standby: this.#standby ?? '' };
+    const fields = { ...stream.name, elected: this.#arrivals.elected, standby: this.#arrivals.standby ?? '' };
     position.transaction.afterCommit(() =>
       this.#options.logger.info(fields, 'a standby fills in for a silent replica'),
     );
@@ -190,7 +178,8 @@ export class Filler {
   }
 
   #isNewlyElected(nowMs: number): boolean {
-    return nowMs <= this.#state.electedAtMs + OVERTAKEN_MS;
+    const { electedAtMs, leftAtMs } = this.#state;
+    return leftAtMs !== -Infinity && nowMs <= electedAtMs + OVERTAKEN_MS;
   }
 
   /** Returns the rule by which a standby adds to a target, if that is open. */
@@ -234,7 +223,7 @@ export class Filler {
     const ofStandby = take(this.#ofStandby, keys, (key) => this.#ruleOf(key, view, position.nowMs)).filter(
       ({ key, rule }) => rule.reason !== 'end' || this.#orphanFromMs(key, view) !== Infinity,
     );
-    return series + (await this.#fillFrom(this.#standby, ofStandby, position));
+    return series + (await this.#fillFrom(this.#arrivals.standby, ofStandby, position));
   }
 
   async #fillFrom(replica: string | undefined, open: readonly OpenTarget[], position: Position): Promise<number> {
@@ -250,7 +239,7 @@ export class Filler {
     const context = { options, view: this.#view(), recent: this.recent, epoch: elected.epoch, position };
     const untilMs = replica === elected.replica ? this.#state.electedAtMs : Infinity;
     const { keys, oversized, series } = await fillTargets(
-      { ...context, standby: { replica, untilMs, waitingMs } },
+      { ...context, standby: { replica, untilMs, leftAtMs: this.#state.leftAtMs, waitingMs } },
       open,
     );
     if (replica !== elected.replica) for (const key of keys) this.#foreign.set(key, -Infinity);

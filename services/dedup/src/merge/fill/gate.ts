@@ -22,13 +22,16 @@ export function clashes(
   return dips && distanceMs <= QUEUES_APART_MS && series.isCounter();
 }
 
+/** vmagent does not align the timestamps of its stale markers as it does those of the other samples of their scrape. */
+const SAME_SCRAPE_MS = 200;
+
 /** What the series of a target know of each other. */
 interface Scrapes {
   readonly isUp: boolean;
   /** The timestamps at which the standby has any value. */
   readonly succeeded: ReadonlySet<number>;
-  /** Series may begin after this timestamp. */
-  readonly beginAfterMs: number;
+  /** Series may begin from this timestamp on. */
+  readonly beginMs: number;
 }
 
 /**
@@ -45,11 +48,15 @@ export function pickSamples(
   for (const { samples } of target.series) {
     for (const { timestampMs, isStale } of samples) if (!isStale) succeeded.add(timestampMs);
   }
-  const alone: Scrapes = { isUp: target.isUp, succeeded, beginAfterMs: Infinity };
+  const alone: Scrapes = { isUp: target.isUp, succeeded, beginMs: Infinity };
   const picked = series.map((one) => pickOfSeries(one, rule, alone));
-  const isSupplied = series.some(({ last }, at) => last?.isOfStandby === true || (picked[at]?.length ?? 0) > 0);
-  if (!isSupplied) return [];
-  const inCompany: Scrapes = { ...alone, beginAfterMs: target.othersMs };
+  // Until an election, a new series would stand beside the one that it replaces, because nothing ends that.
+  if (target.isIncomplete && rule.reason !== 'election') return picked;
+  const beginMs = picked.reduce(
+    (firstMs, [first]) => Math.min(firstMs, first?.timestampMs ?? Infinity),
+    target.suppliedMs,
+  );
+  const inCompany: Scrapes = { ...alone, beginMs };
   return series.map((one, at) =>
     one.last?.isStale === false ? (picked[at] ?? []) : pickOfSeries(one, rule, inCompany),
   );
@@ -74,8 +81,8 @@ function pickOfSeries(series: OfferedSeries, rule: Rule, scrapes: Scrapes): read
       intervalMs,
       last,
       isUp: scrapes.isUp,
-      hasCompany: timestampMs > scrapes.beginAfterMs,
-      hasSucceeded: scrapes.succeeded.has(timestampMs),
+      hasCompany: timestampMs >= scrapes.beginMs,
+      hasSucceeded: !isStale || scrapes.succeeded.values().some((ms) => Math.abs(ms - timestampMs) < SAME_SCRAPE_MS),
       isOutlived: timestampMs < lastValueMs,
     });
     if (!isTaken) continue;

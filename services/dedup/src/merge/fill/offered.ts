@@ -29,6 +29,8 @@ export interface OfferedTarget {
   readonly isUp: boolean;
   /** The newest timestamp that the output has of it from other replicas. */
   readonly othersMs: number;
-  /** Whether the output has running series that are not among `series`. */
+  /** Whether the standby has nothing of some series of that scrape. */
   readonly isIncomplete: boolean;
+  /** The timestamp since which its series have come from the standby, or may begin if it has none. Else `Infinity`. */
+  readonly suppliedMs: number;
 }

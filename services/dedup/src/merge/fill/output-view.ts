@@ -1,4 +1,4 @@
-import { QUEUES_APART_MS, type SeriesTable } from '@tandem/prometheus/series';
+import { BATCH_DEADLINE_MS, QUEUES_APART_MS, type SeriesTable } from '@tandem/prometheus/series';
 import { upKeyOf } from '@tandem/remote-write';
 
 import type { EmittedTargets } from '../../output/emitted-targets.ts';
@@ -55,9 +55,20 @@ export class OutputView {
     return row < 0 ? NaN : this.table.intervalMs(row);
   }
 
-  /** Returns the interval of a series, or else that of its target's `up`. Fills and markers hide the former for a while. */
+  /** Returns the interval of an `up` that is running and has kept it twice, or `NaN`. Scrapes that share one keep none. */
+  steadyIntervalMs(upKey: number): number {
+    const row = this.targets.ups.get(upKey)?.firstRow ?? -1;
+    return row >= 0 && !this.table.hasEnded(row) && this.table.steadySteps(row) > 1 ? this.table.intervalMs(row) : NaN;
+  }
+
+  /**
+   * Returns the interval of a series, or that of its target's `up`. Fills and markers hide the former for a while, and
+   * timestamps of a series' own can be closer than its scrapes.
+   */
   intervalMs(row: number, key: number): number {
-    return (row < 0 ? NaN : this.table.intervalMs(row)) || this.upIntervalMs(key);
+    const ownMs = row < 0 ? NaN : this.table.intervalMs(row);
+    if (row >= 0 && this.table.steadySteps(row) > 1) return ownMs;
+    return Math.max(ownMs || 0, this.upIntervalMs(key) || 0) || NaN;
   }
 
   healthOf(key: number, elected: string): Health {
@@ -71,6 +82,15 @@ export class OutputView {
     }
     if (first < 0) return OTHER;
     return failedMs === Infinity ? { kind: 'removed' } : { kind: 'failing', failedMs };
+  }
+
+  /**
+   * Checks whether the elected replica had gone on without a series when it was last heard, as after a rename in a
+   * restart. To continue it would count it twice.
+   */
+  isAbandoned(row: number, key: number, leftAtMs: number): boolean {
+    const overdueMs = this.table.seenMs(row) + 2 * BATCH_DEADLINE_MS;
+    return overdueMs < leftAtMs && !this.table.hasEnded(row) && overdueMs + 2 * this.intervalMs(row, key) < leftAtMs;
   }
 
   /** Returns the series of a target's last scrapes. The others have vanished, with or without a stale marker. */

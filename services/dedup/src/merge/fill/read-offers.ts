@@ -23,6 +23,8 @@ export interface Standby {
   readonly replica: string;
   /** The log time until which it has been a standby, Unix ms. */
   readonly untilMs: number;
+  /** When the replica that it stands in for was last heard. */
+  readonly leftAtMs: number;
   /** Returns the timestamp from which a series has to leave room for samples that wait. */
   waitingMs(high: number, low: number): number;
 }
@@ -70,6 +72,7 @@ export async function readOffers(
         const high = samples.high(position);
         const low = samples.low(position);
         const row = table.find(high, low);
+        if (row >= 0 && view.isAbandoned(row, key, standby.leftAtMs)) continue;
         const series = entryOf(byId, row < 0 ? `${high} ${low}` : row, () => ({
           samples: [],
           last: view.lastOf(row, standby.replica),
@@ -101,12 +104,20 @@ function describe(view: OutputView, standby: Standby, { key, rows }: WantedTarge
     one.samples.sort((a, b) => a.timestampMs - b.timestampMs);
     one.intervalMs ||= shortestDistanceMs(one.samples);
   }
+  const slowestMs = series.reduce((mostMs, { intervalMs }) => Math.max(mostMs, intervalMs || 0), 0) || NaN;
+  for (const one of series) one.intervalMs ||= slowestMs;
   const ofOthers = rows.filter((row) => view.replicaOf(row) !== standby.replica);
+  const othersMs = ofOthers.reduce((newestMs, row) => Math.max(newestMs, table.lastMs(row)), -Infinity);
+  const isLacking = (row: number): boolean =>
+    (byId.get(row)?.samples.at(-1)?.timestampMs ?? -Infinity) <= view.valueMs(row);
+  const own = rows.filter((row) => view.replicaOf(row) === standby.replica && !table.hasEnded(row));
+  const suppliedMs = own.reduce((oldestMs, row) => Math.min(oldestMs, table.lastMs(row)), Infinity);
   return {
     series,
     isUp: isUpKey(key),
-    othersMs: ofOthers.reduce((newestMs, row) => Math.max(newestMs, table.lastMs(row)), -Infinity),
-    isIncomplete: ofOthers.some((row) => !table.hasEnded(row) && !byId.has(row)),
+    othersMs,
+    isIncomplete: ofOthers.some((row) => (!table.hasEnded(row) || table.lastMs(row) === othersMs) && isLacking(row)),
+    suppliedMs: rows.length === 0 ? standby.leftAtMs : suppliedMs,
   };
 }
 

@@ -32,6 +32,8 @@ export class ListedRecord {
   readonly arrivedMs: number;
   /** The newest timestamp of an `up` that it surely has, or `-Infinity`. */
   readonly upMs: number;
+  /** Whether it may be part of what its sender has kept during a pause. */
+  isBacklog = false;
   readonly #oldestMs: number;
   readonly #newestMs: number;
   readonly #runs: number[];
@@ -69,7 +71,9 @@ export class ListedRecord {
   /** Calls a function with the key and the oldest timestamp of each run. */
   forEachTarget(visit: (key: number, oldestMs: number) => void): void {
     const runs = this.#runs;
-    for (let at = 0; at < runs.length; at += NUMBERS) visit(runs[at] ?? 0, runs[at + 1] || this.#oldestMs);
+    for (let at = 0; at < runs.length; at += NUMBERS) {
+      visit(runs[at] ?? 0, runs[at + 1] || this.#oldestMs);
+    }
   }
 
   /** Adds the runs that reach the timestamp which is wanted of their target. */

@@ -11,7 +11,7 @@ export interface Offer {
   readonly intervalMs: number;
   /** The newest sample of its series in the output. A new series has none. */
   readonly last: LastSample | undefined;
-  /** Whether other series of its target come from the standby at that time, so that a series may begin beside them. */
+  /** Whether the other series of its target, if it has any, come from the standby at that time. */
   readonly hasCompany: boolean;
   /** Whether its scrape has any value. That of a failed scrape and of a removed target has only stale markers. */
   readonly hasSucceeded: boolean;
@@ -53,21 +53,21 @@ function mayBegin({ last, hasCompany }: Offer): boolean {
   return hasCompany || last?.isOfStandby === true;
 }
 
-/** When an `up` of the elected replica last arrived, and its interval. */
-export interface AwaitedUp {
+/** When a target last arrived from the elected replica, and its interval or `NaN`. */
+export interface Heard {
   readonly arrivedMs: number;
   readonly intervalMs: number;
 }
 
 /**
- * Returns the log time from which the elected replica is silent, or `Infinity`. A single overdue `up` is not enough,
+ * Returns the log time from which the elected replica is silent, or `Infinity`. An overdue `up` alone is not enough,
  * because a removed target looks the same. Nor is a pause of all replicas, which may be an outage of Tandem.
  *
  * @param lastUpMs the arrival of its newest `up`
- * @param standbyMs the arrival of the standby's newest record
+ * @param lastStandbyMs the arrival of a standby's newest record
  */
-export function silentFromMs(lastUpMs: number, standbyMs: number, ups: Iterable<AwaitedUp>): number {
-  if (standbyMs - lastUpMs < QUEUE_RETRY_MS) return Infinity;
+export function silentFromMs(lastUpMs: number, lastStandbyMs: number, ups: Iterable<Heard>): number {
+  if (lastStandbyMs - lastUpMs < QUEUE_RETRY_MS) return Infinity;
   let firstMs = Infinity;
   for (const { arrivedMs, intervalMs } of ups) {
     const overdueMs = arrivedMs + intervalMs + QUEUE_RETRY_MS;
@@ -82,8 +82,7 @@ export interface Silence {
   readonly returnedAtMs: number;
 }
 
-/** @param target when the elected replica last sent the target or its `up`, and the interval of that */
-export function isOpenInSilence({ silentAtMs, returnedAtMs }: Silence, target: AwaitedUp, nowMs: number): boolean {
+export function isOpenInSilence({ silentAtMs, returnedAtMs }: Silence, target: Heard, nowMs: number): boolean {
   if (target.arrivedMs >= silentAtMs) return false;
   return returnedAtMs < silentAtMs || nowMs <= returnedAtMs + target.intervalMs + QUEUE_RETRY_MS;
 }

@@ -5,6 +5,7 @@ import {
   election,
   end,
   failure,
+  type Heard,
   isOpenInSilence,
   type LastSample,
   type Offer,
@@ -31,7 +32,10 @@ const FAILED = { hasSucceeded: false };
 type Row = readonly [name: string, offer: Offer, isTaken: boolean];
 
 describe('Silence', () => {
-  const up = (arrivedAt: number, interval = 15) => ({ arrivedMs: 1000 * arrivedAt, intervalMs: 1000 * interval });
+  const up = (arrivedAt: number, interval = 15): Heard => ({
+    arrivedMs: 1000 * arrivedAt,
+    intervalMs: 1000 * interval,
+  });
 
   test.each([
     ['ten seconds after the last up of a busy replica', 108, [up(86), up(100)], 110],
@@ -75,7 +79,11 @@ describe('Failure, with the newest up of 0 at 115,', () => {
     ['continues a series that gets no markers', value(120), true],
     ['does not overtake the queue that has its marker', value(130), false],
     ['ends a series if the standby fails before the next scrape', marker(120, FAILED), true],
-    ['does not if that scrape may have succeeded', marker(135, { ...FAILED, last: { ...SUPPLIED, timestampMs: 120_000 } }), false],
+    [
+      'does not if that scrape may have succeeded',
+      marker(135, { ...FAILED, last: { ...SUPPLIED, timestampMs: 120_000 } }),
+      false,
+    ],
     ['begins a series beside filled ones', value(120, { last: undefined, hasCompany: true }), true],
     ['begins none by itself', value(120, { last: undefined }), false],
   ])('%s', (_, offer, isTaken) => expect(failure(115_000).takes(offer)).toBe(isTaken));
@@ -89,7 +97,7 @@ describe('Election', () => {
     ['leaves out that of one which is over', marker(112, { ...FAILED, isOutlived: true }), false],
     ['leaves out a marker that lies far beyond the timestamps of its series', marker(3000), false],
     ['begins a series beside others', value(112, { last: undefined, hasCompany: true }), true],
-    ['begins no target that the output lacks', value(112, { last: undefined }), false],
+    ['begins none before those', value(112, { last: undefined }), false],
   ])('%s', (_, offer, isTaken) => expect(election(false).takes(offer)).toBe(isTaken));
 
   test.each<Row>([

@@ -89,7 +89,13 @@ interface MergeTimes {
 /** A new owner looks for samples that were never emitted as far back as `historyMs`, but not before `electedAtMs`. */
 function mergeOf(headers: RecordHeaders, { sinceMs, heldFromMs, electedAtMs }: MergeTimes): Cluster['merge'] {
   const historyMs = Math.min(heldFromMs, numberIn(headers, 'history-ts') ?? sinceMs - ASSUMED_HISTORY_MS);
-  return { historyMs: sinceMs === Infinity ? null : historyMs, electedAtMs, silentAtMs: null, returnedAtMs: null };
+  return {
+    historyMs: sinceMs === Infinity ? null : historyMs,
+    electedAtMs,
+    silentAtMs: null,
+    returnedAtMs: null,
+    leftAtMs: null,
+  };
 }
 
 /** An agent was stored as a sender with the header `agent`. */
