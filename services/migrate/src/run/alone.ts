@@ -4,7 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 import { CommandExit } from '@tandem/admin/command-exit';
 import { endOffsets } from '@tandem/admin/read-topic';
-import { firstRecordFrom, type TopicId } from '@tandem/log';
+import type { Log, ReadRequest, TopicId } from '@tandem/log';
+import { isCommand } from '@tandem/records';
 
 import { latestRecords } from '../step/compacted.ts';
 import type { MigrationContext } from '../step/step.ts';
@@ -18,7 +19,7 @@ export interface AloneOptions {
   readonly quietMs?: number;
 }
 
-/** No step writes to these. */
+/** No step writes to these, other than commands to `samples`. */
 const UNTOUCHED: readonly TopicId[] = ['samples', 'instances'];
 const WATCHED: readonly TopicId[] = [...UNTOUCHED, 'members', 'alerts'];
 const POLL_MS = 500;
@@ -95,11 +96,17 @@ async function watchWrites(
       seen.set(topic, ends);
       for (const [partition, until] of ends.entries()) {
         const from = before[partition] ?? until;
-        // The marker that aborts the transaction of a dead process moves the end too.
-        if (from < until && (await firstRecordFrom(log, { topic, partition, signal }, { from, until })) !== undefined)
+        if (from < until && (await hasRecordOfService(log, { topic, partition, from, until, signal })))
           written = `something still writes to ${topic}`;
       }
     }
     return written;
   };
+}
+
+/** The end also moves with a command, and with the marker that aborts the transaction of a dead process. */
+async function hasRecordOfService(log: Log, request: ReadRequest): Promise<boolean> {
+  for await (const { records } of log.read(request))
+    if (records.some(({ headers }) => !isCommand(headers))) return true;
+  return false;
 }

@@ -9,6 +9,7 @@ import {
   type TopicSettings,
 } from '@tandem/log';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
+import { COMMAND_KIND, HEADER } from '@tandem/records';
 import { withActiveLayout } from '@tandem/topics/setup';
 
 import { migrate, type MigrateOptions } from '../../src/run/migrate.ts';
@@ -101,6 +102,12 @@ describe('a process that runs', () => {
     } finally {
       clearInterval(timer);
     }
+  });
+
+  test('is not seen in a command that a step appends to samples', async () => {
+    const log = await logOf();
+    const steps = step(async () => void (await log.append([{ ...SAMPLE, headers: { [HEADER.kind]: COMMAND_KIND } }])));
+    expect(await run(log, { steps })).toBe('earlier');
   });
 
   test('keeps the format from being stored if it starts meanwhile', async () => {
