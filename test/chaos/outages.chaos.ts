@@ -35,7 +35,7 @@ describeWith('separate services during outages of Kafka and Redis', () => {
   afterEach(cleanUpOpenRuns);
   afterAll(() => source.stop());
 
-  const scenarios: readonly (readonly [title: string, play: () => Promise<void>])[] = [
+  const scenarios: readonly (readonly [title: string, expectScenario: () => Promise<void>])[] = [
     [
       'every sample and evaluation comes out once while the broker restarts and rollup members join and die',
       async () => {
@@ -67,5 +67,5 @@ describeWith('separate services during outages of Kafka and Redis', () => {
       () => expectFillsAmidKills(source, () => redisCommand(redis.address, 'FLUSHALL')),
     ],
   ];
-  test.each(testCases(2, scenarios))('%s', (_, play) => play(), RUN_TIMEOUT_MS);
+  test.each(testCases(2, scenarios))('%s', (_, expectScenario) => expectScenario(), RUN_TIMEOUT_MS);
 });

@@ -225,8 +225,9 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       ];
       // The pair with the Operator's labels gets another name, and so a new lease.
       const isKept = ({ cluster }: { readonly cluster: string }): boolean => !cluster.startsWith(`${OPERATED}/`);
-      // The first two releases kept embedded leases in a folder of their own, which nobody reads. Dedup writes them again.
-      if (driver === 'kafka' || has(commit, 'journal')) expect(oldLeases.filter(isKept)).toMatchObject(elected);
+      // The first two releases kept embedded leases in a folder that nobody reads now. Dedup writes them again.
+      const areStored = driver === 'kafka' || has(commit, 'journal');
+      expect(oldLeases.filter(isKept)).toMatchObject(areStored ? elected : []);
       const oldOwners = new Set(oldLeases.map(({ owner }) => owner));
       await untilPasses('the leases to change owner', async () => {
         const taken = (await leases.list()).filter(({ owner }) => !oldOwners.has(owner));

@@ -106,7 +106,9 @@ describe('a process that runs', () => {
 
   test('is not seen in a command that a step appends to samples', async () => {
     const log = await logOf();
-    const steps = step(async () => void (await log.append([{ ...SAMPLE, headers: { [HEADER.kind]: COMMAND_KIND } }])));
+    const steps = step(async () => {
+      await log.append([{ ...SAMPLE, headers: { [HEADER.kind]: COMMAND_KIND } }]);
+    });
     expect(await run(log, { steps })).toBe('earlier');
   });
 
