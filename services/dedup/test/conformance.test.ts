@@ -4,7 +4,7 @@ import { createInstance, emitted, recordOf, runToEnd, type TestRequest, TOPICS }
 import { ScriptedLeases } from './support/scripted-leases.ts';
 import { SimulatedLog, SimulatedStorage, type StepOutcome } from './support/simulated-log.ts';
 
-/** These rows of the conformance table in SPEC.md need the whole service. */
+/** These of the HA tracker's test cases need the whole service. */
 
 const request = (replica: string, at: number, seconds = at): TestRequest => ({
   at,

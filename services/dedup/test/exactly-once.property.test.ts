@@ -26,7 +26,7 @@ import { SimulatedLog, SimulatedStorage, type StepOutcome } from './support/simu
 const SERIES = ['s0', 's1', 's2'];
 /**
  * If a takeover coincides with another fault, the new owner can write other records than the old one would have
- * (SPEC.md, M5 and R2). For example, it does not read the series of a cluster that dedup has forgotten. The tests accept
+ * (SPEC.md, "State and limits"). For example, it does not read the series of a cluster that dedup has forgotten. The tests accept
  * that in this share of the replays. With the few replays of CI, that rounds down to none.
  */
 const LAPSE_SHARE = 0.01;
@@ -173,7 +173,7 @@ async function runAgain(withCrashes: SimulatedStorage): Promise<SimulatedStorage
 
 /**
  * Returns a topic's records by key. It omits offsets, which depend on transaction boundaries, and the partition-wide
- * watermarks and the other headers that depend on takeovers (SPEC.md, M5).
+ * watermarks and the other headers that depend on takeovers (SPEC.md, "State and limits").
  */
 function contents(storage: SimulatedStorage, topic: string): Record<string, unknown[]> {
   const byKey: Record<string, unknown[]> = {};

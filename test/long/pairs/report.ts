@@ -62,8 +62,8 @@ Kafka and Redis to VictoriaMetrics without deduplication. ${settings.join(' ')} 
 copies. VictoriaMetrics' result depends on the replicas' scrape offsets, which vary between runs.`,
     'Each cell shows missing intervals per series / duplicate samples per series / counters with a false reset.',
     table(['', ...(outcomes[0]?.copies.map(({ name }) => name) ?? [])], rows),
-    `If the successor's clock is ahead, its first samples carry older values. Tandem leaves a gap of the clock difference
-instead of letting counters fall. A real reset within that difference can be held back for up to a minute.`,
+    `If the successor's clock is ahead, its first samples carry older values. Tandem leaves those out for up to 30 s
+instead of letting counters fall.`,
     `A run fails if the store has a false counter reset, has a sample or stale marker that no replica sent, or skips one of
 the forwarded replica's samples. It also fails on an avoidable step below half an interval or above one and a half (with
 different clocks, one interval plus the difference). ${violations(outcomes)}`,

@@ -252,8 +252,7 @@ export class PartitionProcessor {
     if (reason === 'standby' && state?.kind === 'elected') {
       const tracker = this.#trackerOf(clusterId, name);
       checkTargets(this.#options, entry, state);
-      // Replicas without a slot are not listed, because their number is unbounded.
-      if (state.replicas.get(judged.replica) !== undefined) tracker.drop(entry, position);
+      tracker.drop(entry, position);
       if (this.#guests.mayLack(tracker, entry)) return this.#guests.pass(entry, transaction, state.epoch);
     }
     transaction.tally.dropped(tallyKeyOf(record, headers), reason, headers.samples);

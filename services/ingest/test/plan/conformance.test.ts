@@ -5,7 +5,7 @@ import { planRequest } from '../../src/plan/plan.ts';
 import type { Plan } from '../../src/plan/records.ts';
 import { body, SENDER, type SeriesSpec, SETTINGS, T0 } from '../requests.ts';
 
-/** These tests cover ingest's rows of the HA tracker conformance table in services/dedup/SPEC.md. */
+/** These tests cover those of the HA tracker's test cases that concern ingest. */
 
 function planned(specs: readonly SeriesSpec[], settings = SETTINGS): Plan {
   const result = planRequest({ protocol: 'v1', ...SENDER, body: body(specs), receivedAtMs: T0 }, settings);

@@ -33,7 +33,8 @@ export class Arrivals {
 
   /** Of several standbys, the first by name fills for as long as it sends. Otherwise they would take turns in a series. */
   get standby(): string | undefined {
-    const sinceMs = Math.max(...this.#standbys.values()) - QUEUES_APART_MS;
+    const newestMs = this.#standbys.values().reduce((mostMs, heardMs) => Math.max(mostMs, heardMs), -Infinity);
+    const sinceMs = newestMs - QUEUES_APART_MS;
     return [...this.#standbys].flatMap(([replica, heardMs]) => (heardMs >= sinceMs ? replica : [])).sort()[0];
   }
 
