@@ -80,8 +80,7 @@ describe('the service', () => {
     expect(service.status().degraded).toEqual(['the lease store cannot be reached']);
     storage.append(TOPICS.samples, 0, [request('b', 25), request('b', 40), request('a', 41)].map(recordOf));
     await settled();
-    await waitFor(() => emitted(storage).length === 3, 'the seam');
-    expect(emitted(storage)).toEqual(['x@0', 'x@25', 'x@40']);
+    expect(emitted(storage)).toEqual(['x@0', 'x@40']);
     leases.unavailable = false;
     await waitFor(() => leases.leases.get('t/c')?.epoch === 2, 'the lease');
     expect(leases.leases.get('t/c')).toMatchObject({ replica: 'b', owner: 'd1', receivedAtMs: T0 + 40_000 });

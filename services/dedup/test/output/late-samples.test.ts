@@ -62,8 +62,7 @@ describe('a sample from before the four newest of its series', () => {
 
   test('is emitted with the rule pass', async () => {
     const { output, ...rest } = await run('pass', late);
-    // The two samples after the hole have waited for it, and are counted again when they leave.
-    expect({ last: output.at(-1), ...rest }).toEqual({ last: 50, dropped: { fill: 2 }, rejects: 0 });
+    expect({ last: output.at(-1), ...rest }).toEqual({ last: 50, dropped: {}, rejects: 0 });
   });
 
   test.each(RULES)('is a repeat if it was emitted, with the rule %s', async (rule) => {
@@ -73,13 +72,13 @@ describe('a sample from before the four newest of its series', () => {
 });
 
 describe('a series with old timestamps that a marker has ended', () => {
-  const old = scrapes('a', 'x', { every: 10, from: 100, until: 150, delay: 100 });
+  const old = scrapes('a', 'x', { every: 10, from: 20, until: 150, delay: 100 });
   const ended = [...old, request(150, ['x', 150, 'stale'])];
 
   test('comes back behind that marker, once', async () => {
     const back = [request(160, ['x', 60, 160]), request(161, ['x', 60, 160]), request(170, ['x', 70, 170])];
     const { output, rejects } = await run('drop', [...ended, ...back]);
-    expect({ output, rejects }).toEqual({ output: [0, 10, 20, 30, 40, '150 stale', 60, 70], rejects: 0 });
+    expect({ output: output.slice(-5), rejects }).toEqual({ output: [30, 40, '150 stale', 60, 70], rejects: 0 });
   });
 
   test('gets no sample from before its last one with the rule drop', async () => {

@@ -4,12 +4,17 @@ import { SHARDS, type SpreadHarness, startHarness, stopHarnesses, toAllShards } 
 
 afterEach(stopHarnesses);
 
+/** Returns the same `up` for each shard, which stands for that of its own targets. */
+function scrapeOf(replica: string, at: number): ReturnType<typeof toAllShards> {
+  return toAllShards(replica, at).map((request) => ({ ...request, samples: [['up', at]] }));
+}
+
 /** Sends from each replica every 5 s, `b` two seconds after `a`. Heartbeats follow a second later. */
 async function run(harness: SpreadHarness, fromS: number, untilS: number, replicas: readonly string[]): Promise<void> {
   for (let at = fromS; at < untilS; at += 5) {
     for (const [i, replica] of ['a', 'b'].entries()) {
       if (!replicas.includes(replica)) continue;
-      harness.send(...toAllShards(replica, at + 2 * i));
+      harness.send(...scrapeOf(replica, at + 2 * i));
       harness.heartbeat({ at: at + 2 * i + 1, replica, span: spanAt(at + 2 * i) });
     }
     await harness.settle();
@@ -38,12 +43,12 @@ describe('a spread cluster’s elected replica that restarts within the failover
     }
   });
 
-  test('resumes after ten seconds if the standby has the same hole', async () => {
+  test('resumes if the standby has the same hole', async () => {
     const harness = await startHarness();
     await run(harness, 0, 200, ['a', 'b']);
-    for (const replica of ['b', 'a']) harness.send(...toAllShards(replica, 220));
+    for (const replica of ['b', 'a']) harness.send(...scrapeOf(replica, 220));
     harness.heartbeat({ at: 221, replica: 'b', span: spanAt(220) }, { at: 221, replica: 'a', span: spanAt(220) });
-    harness.send(...toAllShards('a', 225), ...toAllShards('a', 230));
+    harness.send(...scrapeOf('a', 225), ...scrapeOf('a', 230));
     await harness.settle();
     for (const shard of SHARDS) expect(secondsOf(harness.emitted(shard)).slice(-4)).toEqual([195, 220, 225, 230]);
     expect(harness.elections).toHaveLength(1);

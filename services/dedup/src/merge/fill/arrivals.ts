@@ -15,6 +15,8 @@ export class Arrivals {
   /** The newest record of each standby, and the newest of any that was no backlog. */
   readonly #standbys = new Map<string, number>();
   #standbyMs = -Infinity;
+  /** The timestamp of any standby's newest sample of each `up`. */
+  readonly #standbyUps = new Map<number, number>();
 
   constructor(elected: string, records: readonly ListedRecord[]) {
     this.elected = elected;
@@ -48,6 +50,9 @@ export class Arrivals {
     }
     this.#standbys.set(replica, arrivedMs);
     if (!isBacklog) this.#standbyMs = arrivedMs;
+    record.forEachTarget((key, timestampMs) => {
+      if (isUpKey(key)) this.#standbyUps.set(key, timestampMs);
+    });
   }
 
   /** Returns when the elected replica last sent a target or its `up`. */
@@ -62,13 +67,17 @@ export class Arrivals {
 
   sweep(fromMs: number): void {
     for (const [key, arrivedMs] of this.#byKey) if (arrivedMs < fromMs) this.#byKey.delete(key);
+    for (const [key, timestampMs] of this.#standbyUps) if (timestampMs < fromMs) this.#standbyUps.delete(key);
     for (const [replica, arrivedMs] of this.#standbys) if (arrivedMs < fromMs) this.#standbys.delete(replica);
   }
 
+  /** Yields the `up` series that a standby has scraped well after the output's sample. The others may have been removed. */
   *#awaitedUps(viewOf: () => OutputView): Generator<Heard> {
     const view = viewOf();
-    for (const [key, arrivedMs] of this.#byKey) {
-      if (isUpKey(key)) yield { arrivedMs, intervalMs: view.steadyIntervalMs(key) };
+    for (const [key, standbyMs] of this.#standbyUps) {
+      const arrivedMs = this.#byKey.get(key);
+      const { lastMs, intervalMs } = view.steadyUp(key) ?? { lastMs: Infinity, intervalMs: NaN };
+      if (arrivedMs !== undefined && standbyMs >= lastMs + intervalMs / 2) yield { arrivedMs, intervalMs };
     }
   }
 }

@@ -55,10 +55,12 @@ export class OutputView {
     return row < 0 ? NaN : this.table.intervalMs(row);
   }
 
-  /** Returns the interval of an `up` that is running and has kept it twice, or `NaN`. Scrapes that share one keep none. */
-  steadyIntervalMs(upKey: number): number {
+  /** Returns an `up` that is running and has kept its interval twice. Scrapes that share one keep none. */
+  steadyUp(upKey: number): { readonly lastMs: number; readonly intervalMs: number } | undefined {
+    const { table } = this;
     const row = this.targets.ups.get(upKey)?.firstRow ?? -1;
-    return row >= 0 && !this.table.hasEnded(row) && this.table.steadySteps(row) > 1 ? this.table.intervalMs(row) : NaN;
+    if (row < 0 || table.hasEnded(row) || table.steadySteps(row) < 2) return undefined;
+    return { lastMs: table.lastMs(row), intervalMs: table.intervalMs(row) };
   }
 
   /**
