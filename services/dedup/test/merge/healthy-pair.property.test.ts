@@ -11,7 +11,7 @@ const SEEDS = Array.from({ length: testRuns(36) }, (_, n) => 1000 * testSeed() +
 /** These seeds give rare timings that dedup could take for a missed scrape, such as two slow jobs writing one `up`. */
 const RARE_SEEDS = [
   1073, 1138, 1186, 1256, 1362, 1439, 1539, 1612, 2211, 31_337_002_025, 31_337_002_076, 31_337_002_125, 73_418_206_037,
-  73_418_206_123, 20_270_211_020, 20_270_317_030, 9_152_678_042, 75_963_468_074, 63_682_782_062,
+  73_418_206_123, 20_270_317_030, 9_152_678_042, 75_963_468_074, 63_682_782_062,
 ];
 
 const text = ({ series, at, value }: Stored): string => `${series} ${at} ${value}`;

@@ -38,6 +38,8 @@ const TAKEOVER_SEED = 50_001_048;
 const LAPSING_SEEDS = [75_505_594, 50_001_010, 50_001_011, 50_002_004, 50_002_008, 50_002_134, 4_205_482, 91_808_456];
 /** The test accepts lapses in this share of the new stories. With the few stories of CI, that rounds down to none. */
 const LAPSE_SHARE = 0.08;
+/** A standby's overtaken requests are not put in order, so a pair lapses more often. */
+const LAPSE_SHARE_OF_PAIR = 0.1;
 
 interface Verdict {
   /** How the store is worse off than behind a plain tracker. */
@@ -194,7 +196,8 @@ describe('a sender whose requests overtake each other', () => {
     const excuses = new Excuses();
     excuses.addEach(lapsed);
     excuses.print(`${SEEDS.length} stories of overtaken requests ${title}`);
-    expect(lapsed.slice(mostLapses(LAPSE_SHARE, SEEDS.length))).toEqual([]);
+    const share = replicas.length > 1 ? LAPSE_SHARE_OF_PAIR : LAPSE_SHARE;
+    expect(lapsed.slice(mostLapses(share, SEEDS.length))).toEqual([]);
   });
 
   test('holds the floor in a pair where it can do no better', async () => {

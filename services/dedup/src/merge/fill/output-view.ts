@@ -65,11 +65,13 @@ export class OutputView {
 
   /**
    * Returns the interval of a series, or that of its target's `up`. Fills and markers hide the former for a while, and
-   * timestamps of a series' own can be closer than its scrapes.
+   * timestamps of a series' own can be closer than its scrapes. Only a target of several scrapes has faster series.
    */
   intervalMs(row: number, key: number): number {
     const ownMs = row < 0 ? NaN : this.table.intervalMs(row);
-    if (row >= 0 && this.table.steadySteps(row) > 1) return ownMs;
+    const upRow = this.targets.ups.get(upKeyOf(key))?.firstRow ?? -1;
+    const hasSeveralScrapes = upRow >= 0 && this.targets.rowAfter(upRow) >= 0;
+    if (hasSeveralScrapes && row >= 0 && this.table.steadySteps(row) > 1) return ownMs;
     return Math.max(ownMs || 0, this.upIntervalMs(key) || 0) || NaN;
   }
 
