@@ -16,7 +16,7 @@ export { labelProblems, labelsOfTenants, replicaLabelsOfTenants, type LabelsOf }
 export { fillSettingsResolver, outOfOrderResolver } from './settings/output-settings.ts';
 export { type StoredSettings } from './settings/partition-settings.ts';
 export { dedupSection, dedupSettings, type DedupConfig, type DedupEnvironment } from './settings/section.ts';
-export { readSettings } from './settings/settings-document.ts';
+export { readSettings, settingsDocument } from './settings/settings-document.ts';
 export { decodeActiveSettings, readOfferedSettings } from './settings/settings-records.ts';
 export {
   dedupTopics,

@@ -58,7 +58,7 @@ async function installationOf(site: Site, commit: OldCommit): Promise<Installati
     needs: () => undefined,
     unsealedMs: () => 0,
     openKafka: unused,
-    deliver: unused,
+    deliver: () => Promise.resolve(() => Promise.resolve()),
   };
 }
 
@@ -103,7 +103,7 @@ async function migrateCopy(installation: Installation, diesAfter?: number): Prom
   await cp(join(data, 'log'), path, { recursive: true });
   const driver = await openEmbeddedLog({ path, needs: () => undefined, housekeepingMs: Infinity });
   const writes = new Writes();
-  const alone = { consumers: () => Promise.resolve([]), waitMs: 0, quietMs: 0 };
+  const alone = { consumers: () => Promise.resolve([]), waitMs: 0, quietMs: 0, stallMs: 0 };
   const run = (allowed?: number): Promise<unknown> =>
     migrate({ ...installation, ...alone, driver: writes.watch(driver, allowed), signal, report: () => undefined });
   try {

@@ -99,7 +99,10 @@ export class PartitionProcessor {
       },
       departureOf: (name, pair, isSilent) =>
         life.departureOfPair(name, pair, isSilent, this.#agents.stateOf(name), state.index),
-      left: ({ clusterId, transaction }) => writeClusterEnd(options, transaction, clusterId, 'noSender'),
+      left: ({ clusterId, name, transaction }) => {
+        this.order.stopWaiting(keyText(clusterStream(name).key));
+        writeClusterEnd(options, transaction, clusterId, 'noSender');
+      },
       agents: this.#agents,
       configured: (record, transaction) => {
         this.shards.storeAll(record.offset, transaction);

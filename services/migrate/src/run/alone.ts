@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { CommandExit } from '@tandem/admin/command-exit';
 import { endOffsets } from '@tandem/admin/read-topic';
 import type { Log, ReadRequest, TopicId } from '@tandem/log';
-import { isCommand } from '@tandem/records';
+import { isCommand, isSettings } from '@tandem/records';
 
 import { latestRecords } from '../step/compacted.ts';
 import type { MigrationContext } from '../step/step.ts';
@@ -19,7 +19,7 @@ export interface AloneOptions {
   readonly quietMs?: number;
 }
 
-/** No step writes to these, other than commands to `samples`. */
+/** No step writes to these, other than commands and settings to `samples`. */
 const UNTOUCHED: readonly TopicId[] = ['samples', 'instances'];
 const WATCHED: readonly TopicId[] = [...UNTOUCHED, 'members', 'alerts'];
 const POLL_MS = 500;
@@ -104,9 +104,9 @@ async function watchWrites(
   };
 }
 
-/** The end also moves with a command, and with the marker that aborts the transaction of a dead process. */
+/** The end also moves with a command or settings, and with the marker that aborts the transaction of a dead process. */
 async function hasRecordOfService(log: Log, request: ReadRequest): Promise<boolean> {
   for await (const { records } of log.read(request))
-    if (records.some(({ headers }) => !isCommand(headers))) return true;
+    if (records.some(({ headers }) => !isCommand(headers) && !isSettings(headers))) return true;
   return false;
 }

@@ -16,6 +16,8 @@ import {
 import { isLayoutLost, withLayoutLock } from '@tandem/topics';
 import { topicOptions } from '@tandem/topics/setup';
 
+import { deliverBacklog } from '../format-8/dedup/deliver-renamed.ts';
+import { hasRenamedPairs } from '../format-8/dedup/operator-names.ts';
 import { gather, type GatherOptions, hasScatteredSenders } from '../format-8/layout/gather.ts';
 import { expectClustersInPlace } from '../format-8/layout/misplaced-clusters.ts';
 import { createMissingTopics } from '../format-8/layout/missing-topics.ts';
@@ -46,7 +48,7 @@ export async function stateOf({ driver, config }: Pick<MigrationOptions, 'driver
 
 /**
  * Takes a log to today's format, and returns the state that it had. It stores the format last, so after a failure
- * services still refuse the log, and it can run again. Of several at a time, one works and the others wait.
+ * services of any release refuse the log, and it can run again. Of several at a time, one works and the others wait.
  *
  * @throws {CommandExit} 1 if a process uses the log
  * @throws {LogError}
@@ -92,15 +94,18 @@ async function migrateUnder(claim: Claim, options: MigrateOptions): Promise<void
   report(`migrating the log to format ${FORMAT}`);
   const expectStillAlone = await waitUntilAlone(context, options);
   await createMissingTopics(context);
-  if (record?.value == null) await expectClustersInPlace(context);
+  if (!old.isStored) await expectClustersInPlace(context);
+  const headers = keptRestoreHeaders(record);
+  await claim.commit(claim.position, [{ ...layoutRecord(topic, old.layout), value: old.unfinished, headers }]);
   let layout: LogLayout = await runSteps(context, steps);
   if (!old.hasSpread) layout = { ...layout, spread: await actualSpread(contextOf(options, layout)) };
   const migrated = contextOf(options, layout);
   const isScattered = old.isScattered && (await hasScatteredSenders(migrated));
   await expectStillAlone();
   if (isScattered) layout = await gather(migrated, options);
+  else if (await hasRenamedPairs(migrated)) await deliverBacklog(migrated, options);
   report('storing the format');
-  await claim.commit(claim.position, [{ ...layoutRecord(topic, layout), headers: keptRestoreHeaders(record) }]);
+  await claim.commit(claim.position, [{ ...layoutRecord(topic, layout), headers }]);
   report(`the log has format ${FORMAT} now`);
 }
 

@@ -4,6 +4,9 @@ import type { TopicsConfig } from '@tandem/topics';
 /** The keys of `tandem.yaml` that a migration reads. */
 export type MigrationConfig = TopicsConfig;
 
+/** The author of the commands and settings that steps append. */
+export const AUTHOR = 'tandem migrate';
+
 /** What a step works with. No other process uses the log meanwhile. */
 export interface MigrationContext {
   /** The log as services see it. It has every topic of today, unless `hasTopic` says otherwise. */

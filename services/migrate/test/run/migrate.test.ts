@@ -5,6 +5,7 @@ import {
   partitionOf,
   readLastRestore,
   readLayout,
+  readLayoutRecord,
   topicSettings,
   type TopicSettings,
 } from '@tandem/log';
@@ -66,6 +67,17 @@ test('services refuse the log after a step has failed, and take it after another
   expect(await withActiveLayout(log, CONFIG).checkTopics(TOPICS)).toEqual([]);
 });
 
+test('a run that has failed leaves a layout that earlier releases refuse, and loses nothing of theirs', async () => {
+  const log = await logOf({ version: 0, partitions: 2, past: [], isByCluster: true, isLoopbackByDefault: true });
+  const steps = step(() => Promise.reject(new Error('disk')));
+  await expect(run(log, { steps })).rejects.toThrow('disk');
+  await expect(run(log, { steps })).rejects.toThrow('disk');
+  const record = await readLayoutRecord(log, LAYOUT);
+  expect(JSON.parse(Buffer.from(record?.value ?? []).toString())).not.toHaveProperty('past');
+  await run(log);
+  expect(await layoutOf(log)).toMatchObject({ version: 0, partitions: 2, isLoopbackByDefault: true });
+});
+
 test('of two migrations at a time, one does the work', async () => {
   const storage = new MemoryLogStorage();
   await new MemoryLog(storage).createTopics(TOPICS);
@@ -118,7 +130,7 @@ describe('a process that runs', () => {
       await log.append([SAMPLE]);
     });
     await expect(run(log, { steps })).rejects.toThrow('something still writes to tandem.samples');
-    expect(await layoutOf(log)).toBeUndefined();
+    await expect(layoutOf(log)).rejects.toMatchObject({ reason: 'earlier-format' });
   });
 });
 

@@ -12,16 +12,13 @@ import {
 } from '@tandem/records';
 
 import { appendAll, latestRecords } from '../../step/compacted.ts';
-import type { MigrationContext, MigrationStep } from '../../step/step.ts';
-import { findRenamed, type Renaming } from './find-renamed.ts';
+import { AUTHOR, type MigrationContext, type MigrationStep } from '../../step/step.ts';
+import { findRenamed, type Renaming, type Renamings } from './find-renamed.ts';
 
 interface Located<State> {
   readonly state: State;
   readonly partition: number;
 }
-
-/** The author of the commands that this step appends. */
-const AUTHOR = 'tandem migrate';
 
 /**
  * Gives the Prometheus Operator's pairs their elections and pins under the names that ingest now gives them. The old
@@ -31,10 +28,8 @@ export const operatorNamesStep: MigrationStep = {
   name: 'names of the Operator’s pairs',
   async run(context) {
     const { pairs, agents } = await readStates(context);
-    const all = [...pairs.values(), ...agents.values()];
-    if (all.length === 0) return;
-    const newestMs = all.reduce((atMs, { state }) => Math.max(atMs, state.heardAtMs), 0);
-    const renamed = await findRenamed(context, newestMs);
+    const renamed = await renamingsOf(context, { pairs, agents });
+    if (renamed === undefined) return;
     const elections: OutgoingRecord[] = [];
     const commands: OutgoingRecord[] = [];
     for (const [clusterId, renaming] of renamed.pairs) {
@@ -59,6 +54,18 @@ export const operatorNamesStep: MigrationStep = {
     context.report(`moved ${elections.length} elections, and gave up ${commands.length} old names`);
   },
 };
+
+export async function hasRenamedPairs(context: MigrationContext): Promise<boolean> {
+  const renamed = await renamingsOf(context, await readStates(context));
+  return renamed?.pairs.values().some(({ replicasByName }) => replicasByName.size > 0) === true;
+}
+
+/** Returns `undefined` if the log knows no sender. */
+async function renamingsOf(context: MigrationContext, { pairs, agents }: States): Promise<Renamings | undefined> {
+  const all = [...pairs.values(), ...agents.values()];
+  const newestMs = all.reduce((atMs, { state }) => Math.max(atMs, state.heardAtMs), 0);
+  return all.length === 0 ? undefined : findRenamed(context, newestMs);
+}
 
 interface States {
   /** Both are by cluster id. */

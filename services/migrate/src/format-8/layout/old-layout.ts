@@ -31,7 +31,16 @@ interface StoredLayout extends Pick<LogLayout, 'version' | 'partitions' | 'isLoo
   readonly mergePartitions?: number;
 }
 
+/** Takes the place of the stored layout from the first step on. The releases that read a layout refuse this one. */
+interface UnfinishedLayout {
+  readonly beforeMigration: StoredLayout | null;
+}
+
 export interface OldLayout {
+  /** What marks the log as being migrated, as the value of its layout. */
+  readonly unfinished: Uint8Array;
+  /** Whether the log has stored a layout. Otherwise it follows from the topics. */
+  readonly isStored: boolean;
   /** The same layout in today's form. */
   readonly layout: LogLayout;
   /** Whether the log has stored `layout.spread`. Otherwise it is that of the configuration. */
@@ -47,10 +56,9 @@ export async function readOldLayout(
   record: LogRecord | undefined,
 ): Promise<OldLayout> {
   const prefix = stream.kafka.topic_prefix;
-  const stored: StoredLayout =
-    record?.value == null
-      ? ((await impliedLayout(driver, prefix, stream.partitions)) ?? { version: 0, partitions: stream.partitions })
-      : (JSON.parse(Buffer.from(record.value).toString()) as StoredLayout);
+  const beforeMigration = storedIn(record);
+  const stored: StoredLayout = beforeMigration ??
+    (await impliedLayout(driver, prefix, stream.partitions)) ?? { version: 0, partitions: stream.partitions };
   const { version, partitions, copied, isLoopbackByDefault } = stored;
   const past = copied?.past ?? stored.past ?? [];
   const original = past[0]?.partitions ?? partitions;
@@ -66,6 +74,8 @@ export async function readOldLayout(
   const fixed = await Promise.all(FIXED_TOPICS.map(async (id) => [id, await countOf(id)] as const));
   const spread = stored.spread ?? stream.spread.map(({ tenant, cluster, shards }) => ({ tenant, cluster, shards }));
   return {
+    unfinished: Buffer.from(JSON.stringify({ beforeMigration } satisfies UnfinishedLayout)),
+    isStored: beforeMigration !== null,
     layout: {
       version,
       partitions,
@@ -78,6 +88,12 @@ export async function readOldLayout(
     hasSpread: stored.spread !== undefined,
     isScattered: stored.isByCluster !== true && partitions > 1,
   };
+}
+
+function storedIn(record: LogRecord | undefined): StoredLayout | null {
+  if (record?.value == null) return null;
+  const stored = JSON.parse(Buffer.from(record.value).toString()) as StoredLayout | UnfinishedLayout;
+  return 'beforeMigration' in stored ? stored.beforeMigration : stored;
 }
 
 /** Kafka's ACLs may hide a topic that the installation does not use. */

@@ -81,6 +81,7 @@ const sections = section({
 const TO_TARGETS = 'put its entries under forward.targets, which takes the keys of remote_write in prometheus.yml';
 const TO_PROMETHEUS = 'this belongs in prometheus.yml: Tandem does not scrape, and the senders set the labels';
 const TO_ALERTMANAGER = 'keep it in alertmanager.yml, and name that file in alerts.config_file';
+const REMOVED = 'it has been removed; delete it, and see CHANGELOG.md';
 const TO_DEDUP = 'the settings of the HA tracker are in the section dedup, such as cluster_label and failover_timeout';
 
 /**
@@ -98,6 +99,12 @@ export const tandemSchema = withForeignKeys(sections, {
   inhibit_rules: TO_ALERTMANAGER,
   groups: 'keep rules in a file of their own, and name it in rollup.rule_files',
   ...UNSUPPORTED_DISCOVERIES,
+  seam_window: REMOVED,
+  fill_up: REMOVED,
+  fill_new_targets: REMOVED,
+  watermark_early: REMOVED,
+  merge_tenants: REMOVED,
+  retry_after: REMOVED,
   distributor: TO_DEDUP,
   ha_tracker: TO_DEDUP,
   basic_auth_users: 'keep it in a file of its own, and name that in web.config_file',
