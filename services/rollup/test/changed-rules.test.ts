@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { until } from '@tandem/testing';
 
+import { decodeCheckpoint } from '../src/stored.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from './pipeline.ts';
 
 const SUM = { record: 'job:load:sum', expr: 'sum by (job) (load)', labels: { team: 'infra' } };
@@ -104,10 +105,10 @@ test('a reload that renames a group misses no evaluation of its history, and kee
   const counted = { record: 'load:counted', expr: 'sum(count_over_time(job:load:sum[2m]))' };
   const rules = [SUM, counted, { alert: 'Loaded', expr: 'sum(load) > 0' }];
   const pipeline = new Pipeline({ groups: [{ name: 'a', rules }] });
-  const listed = (): readonly unknown[] =>
+  const listed = (): readonly string[] =>
     Array.from({ length: PARTITIONS }, (_, partition) => pipeline.storage.partition('rollups', partition).records)
-      .flatMap((records) => JSON.parse(records.at(-1)?.headers['alerts'] ?? '[]') as [string, number][])
-      .map(([name]) => name);
+      .flatMap((records) => records.slice(-1))
+      .flatMap((record) => [...decodeCheckpoint(record).snapshotsMs.keys()]);
   let minute = 0;
   await pipeline.startInstance();
   try {

@@ -102,13 +102,13 @@ describe('a cluster that is cut off', () => {
     const last = snapshotsIn(pipeline).findLast(({ cluster }) => cluster === 'edge');
     expect([last?.isFinal, last?.rules.flatMap(({ alerts }) => alerts.map(summaryOf))]).toEqual([
       true,
-      ['High edge resolved 0 6 9'],
+      ['High edge resolved 0 6 10'],
     ]);
     const held = snapshotsIn(pipeline).filter(
       ({ isSummary, rules }) => isSummary && rules.some(({ alerts }) => alerts.length === 2),
     );
     expect(minuteOf(held.at(-1)?.timeMs)).toBe(18);
-    expect(await pipeline.metrics.render()).toMatch(/cluster_evaluations_skipped_total\{rule_group="f;g"\} 10\n/u);
+    expect(await pipeline.metrics.render()).toMatch(/cluster_evaluations_skipped_total\{rule_group="f;g"\} 9\n/u);
   });
 
   test('takes turns with the other clusters while it catches up, and leaves out nothing', () => {

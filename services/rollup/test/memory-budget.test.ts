@@ -21,6 +21,8 @@ let limited: Pipeline;
 let oracle: Pipeline;
 let budget: MemoryBudget;
 let warnings: string[];
+/** The source of partition 1 gets its records only after this. */
+let slowSource = Promise.resolve();
 
 afterEach(() => Promise.all([limited.endAll(), oracle.endAll()]));
 
@@ -34,6 +36,12 @@ async function start(rules: Record<string, string>, isPerCluster = false, bytes 
   oracle = new Pipeline({ groups: [] });
   budget = new MemoryBudget(bytes);
   limited.budget = budget;
+  limited.read = async function* (log, request) {
+    for await (const batch of log.read(request)) {
+      if (request.topic === 'deduped' && request.partition === 1) await slowSource;
+      yield batch;
+    }
+  };
   warnings = [];
   limited.logger = { ...NO_LOGGER, warn: (_, message) => void warnings.push(message) };
   for (const pipeline of [limited, oracle]) {
@@ -311,6 +319,9 @@ test.each([true, false])(
   async (isPerCluster) => {
     await start({ paths: BY_PATH, smooth: 'sum(sum_over_time(paths[3m]))', total: 'sum(requests)' }, isPerCluster);
     await send(0, 3);
+    const slow = Promise.withResolvers<void>();
+    slowSource = slow.promise;
+    await limited.watermark(1, START_MS + 3 * MINUTE + 1);
     const ids = Array.from({ length: 80 }, (_, id) => `/orders/${id}`);
     for (const pipeline of [limited, oracle]) {
       for (let minute = 4; minute <= 20; minute++) {
@@ -322,7 +333,7 @@ test.each([true, false])(
     }
     await untilPasses('the rule to be named', async () => {
       expect(await limited.metrics.render()).toMatch(/over_budget\{.*name="paths".*label="path"/u);
-    });
+    }).finally(slow.resolve);
     await send(21, 30);
     await expectNamed();
     expectNothingWrong();

@@ -19,8 +19,9 @@ export function foreignRows(view: OutputView, key: number, elected: string): rea
   return view.targets.rowsOf(key).flatMap((row) => {
     const replica = view.replicaOf(row) ?? elected;
     if (replica === elected || table.hasEnded(row)) return [];
-    const times = { lastMs: table.lastMs(row), arrivedMs: table.seenMs(row), intervalMs: view.intervalMs(row, key) };
-    return { row, key, replica, ...times };
+    const isIrregular = table.steadySteps(row) === 0 && !Number.isNaN(table.intervalMs(row));
+    const intervalMs = isIrregular ? NaN : view.intervalMs(row, key);
+    return { row, key, replica, lastMs: table.lastMs(row), arrivedMs: table.seenMs(row), intervalMs };
   });
 }
 

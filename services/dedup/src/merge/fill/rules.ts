@@ -148,12 +148,13 @@ export function end(isRemoved: boolean): Rule {
 export interface ForeignSeries {
   readonly lastMs: number;
   readonly arrivedMs: number;
+  /** This is `NaN` if its samples keep no interval. */
   readonly intervalMs: number;
 }
 
 /**
  * Returns how far the elected replica must have scraped before a series counts as an orphan, or `Infinity`. As in
- * Prometheus, a series with old timestamps of its own gets no marker.
+ * Prometheus, a series with old or irregular timestamps of its own gets no marker.
  *
  * @param resumedMs the log time from which the elected replica has had the chance to continue the series
  */
