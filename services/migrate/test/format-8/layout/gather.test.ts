@@ -81,10 +81,8 @@ test('a store that does not take its backlog, however old, ends the migration, a
   ageMs = 0;
   await old.log.append([scattered(undefined)]);
   await expect(run(old, deliverNothing, 50)).rejects.toThrow('it still waits for forward to store');
-  expect([await readLayout(old.driver, 'tandem.layout'), await old.log.isSealed('tandem.samples')]).toEqual([
-    undefined,
-    false,
-  ]);
+  await expect(readLayout(old.driver, 'tandem.layout')).rejects.toMatchObject({ reason: 'earlier-format' });
+  expect(await old.log.isSealed('tandem.samples')).toBe(false);
   await run(old, deliverTo(old));
   expect(await readLayout(old.driver, 'tandem.layout')).toMatchObject({ version: 1 });
 });
