@@ -21,7 +21,7 @@ import { LoopbackServer, serveMetrics } from '../../harness/servers/loopback-ser
 import { queryMatrix } from '../../harness/stage/query.ts';
 
 const MINUTE_MS = 60_000;
-const SCRAPES = 5;
+const SCRAPES = 3;
 const RELAYED_PAIRS = 120;
 const WRITE_PATH = '/api/v1/write';
 
@@ -80,7 +80,7 @@ interface Scraper {
 
 function launchScraper({ job, target, labels, urls, isVersion2 = false }: Scraper): Promise<Peer> {
   const config = {
-    global: { scrape_interval: '1s', external_labels: labels, convert_classic_histograms_to_nhcb: isVersion2 },
+    global: { scrape_interval: '3s', external_labels: labels, convert_classic_histograms_to_nhcb: isVersion2 },
     scrape_configs: [{ job_name: job, static_configs: [{ targets: [`127.0.0.1:${target.port}`] }] }],
     remote_write: urls.map((url) => ({
       url: url + WRITE_PATH,
@@ -171,7 +171,7 @@ describeWith('with nothing but the URL of a store', () => {
 
     const pushedMs = Date.now();
     for (const { job } of scrapers) await untilScraped(direct, job, pushedMs);
-    const untilMs = pushedMs + 1000;
+    const untilMs = pushedMs + 3000;
     const expected = await contentsOf(direct, untilMs);
     expect(expected.size).toBeGreaterThan(RELAYED_PAIRS * (scrapers.length + 1));
     expect(JSON.stringify([...expected.values()]).includes('"histograms"')).toBe(kind.takesVersion2);

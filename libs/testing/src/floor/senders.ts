@@ -7,6 +7,8 @@ const BACKLOG_MS = 30_000;
 const BATCHES_MS = 10_000;
 /** After an outage, the last queue of a vmagent tries again within this time. */
 const RETRIES_MS = 70_000;
+/** A pause that is this many times as long as the one before it may have been an outage. */
+const UNUSUAL = 1.25;
 
 interface Request {
   readonly arrivedMs: number;
@@ -18,7 +20,7 @@ interface Request {
 export class Senders {
   /** By replica, the arrivals of its requests that came late. */
   readonly #lateMs = new Map<string, readonly number[]>();
-  /** By replica, the ends of those pauses in which it may have kept requests: those of a single sender, and outages. */
+  /** By replica, the ends of those pauses in which it may have kept requests: outages, and a single sender's unusual ones. */
   readonly #resumedMs = new Map<string, readonly number[]>();
 
   constructor({ series, outageEndsMs = [], shownMs = (atMs) => atMs }: PairRun) {
@@ -46,7 +48,8 @@ export class Senders {
       const resumedMs = ordered.flatMap(({ arrivedMs }, at) => {
         const beforeMs = ordered[at - 1]?.arrivedMs ?? Infinity;
         const hasOutage = outageEndsMs.some((endMs) => beforeMs < endMs && endMs <= arrivedMs);
-        return arrivedMs - beforeMs > BATCHES_MS && (requests.size === 1 || hasOutage) ? arrivedMs : [];
+        const isUnusual = arrivedMs - beforeMs > UNUSUAL * (beforeMs - (ordered[at - 2]?.arrivedMs ?? -Infinity));
+        return arrivedMs - beforeMs > BATCHES_MS && ((requests.size === 1 && isUnusual) || hasOutage) ? arrivedMs : [];
       });
       this.#resumedMs.set(replica, resumedMs);
     }
