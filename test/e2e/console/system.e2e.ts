@@ -98,7 +98,7 @@ describeWithBrowser('the System page', () => {
       .waitFor();
     expect(await page.getByRole('list', { name: 'Lag of dedup' }).getByRole('listitem').count()).toBe(4);
     const instances = await page.getByRole('table', { name: 'Instances' }).innerText();
-    expect(instances).toMatch(/ingest, dedup, forward, console\s+http:\S+\s+ready\s+\d+\.\d+\.\d+\s+2-[\da-f]{12}/u);
+    expect(instances).toMatch(/ingest, dedup, forward, console\s+http:\S+\s+ready\s+\d+\.\d+\.\d+\s+[\da-f]{12}/u);
     expect(await page.getByRole('region', { name: 'Embedded log' }).innerText()).toMatch(
       /Partitions\s+4.* free.*Size.*Replay reaches back to.*Bridges an outage of/su,
     );
