@@ -428,22 +428,6 @@ tests:
               summary: 'Cluster us has no output.'
               runbook: docs/runbook.md#tandemclustersilent
 
-  - name: TandemGapsInOutput
-    interval: 1m
-    input_series:
-      - series: tandem_audit_last_fault_timestamp_seconds{cluster="eu",instance="a"}
-        values: _x10 420x70
-    alert_rule_test:
-      - { alertname: TandemGapsInOutput, eval_time: 9m, exp_alerts: [] }
-      - alertname: TandemGapsInOutput
-        eval_time: 10m
-        exp_alerts:
-          - exp_labels: { severity: warning, cluster: eu }
-            exp_annotations:
-              summary: 'The audit found gaps in the output of cluster eu.'
-              runbook: docs/runbook.md#tandemgapsinoutput
-      - { alertname: TandemGapsInOutput, eval_time: 68m, exp_alerts: [] }
-
   - name: TandemTargetsLost
     interval: 1m
     input_series:
@@ -460,6 +444,22 @@ tests:
             exp_annotations:
               summary: 'Cluster eu loses the samples of 12 scrape targets that only a standby sends.'
               runbook: docs/runbook.md#tandemtargetslost
+
+  - name: TandemGapsInOutput
+    interval: 1m
+    input_series:
+      - series: tandem_audit_last_fault_timestamp_seconds{cluster="eu",instance="a"}
+        values: _x10 420x70
+    alert_rule_test:
+      - { alertname: TandemGapsInOutput, eval_time: 9m, exp_alerts: [] }
+      - alertname: TandemGapsInOutput
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: eu }
+            exp_annotations:
+              summary: 'The audit found gaps in the output of cluster eu.'
+              runbook: docs/runbook.md#tandemgapsinoutput
+      - { alertname: TandemGapsInOutput, eval_time: 68m, exp_alerts: [] }
 
   - name: TandemNoStandby
     interval: 1m
