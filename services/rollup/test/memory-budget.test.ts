@@ -319,7 +319,7 @@ test.each([true, false])(
   async (isPerCluster) => {
     await start({ paths: BY_PATH, smooth: 'sum(sum_over_time(paths[3m]))', total: 'sum(requests)' }, isPerCluster);
     await send(0, 3);
-    const slow = Promise.withResolvers<void>();
+    const slow = Promise.withResolvers<undefined>();
     slowSource = slow.promise;
     await limited.watermark(1, START_MS + 3 * MINUTE + 1);
     const ids = Array.from({ length: 80 }, (_, id) => `/orders/${id}`);
@@ -333,7 +333,7 @@ test.each([true, false])(
     }
     await untilPasses('the rule to be named', async () => {
       expect(await limited.metrics.render()).toMatch(/over_budget\{.*name="paths".*label="path"/u);
-    }).finally(slow.resolve);
+    }).finally(() => slow.resolve(undefined));
     await send(21, 30);
     await expectNamed();
     expectNothingWrong();

@@ -90,6 +90,17 @@ function stillShown(reports: Recording['reports']): Recording['reports'] {
   return JSON.parse(text) as Recording['reports'];
 }
 
+const HISTORY = 'ha history prod --json';
+const LEDGER = 'ha ledger prod --json';
+
+function isElection(entry: unknown): entry is Record<string, unknown> {
+  return typeof entry === 'object' && entry !== null && 'epoch' in entry;
+}
+
+function containing(entry: Record<string, unknown>): unknown {
+  return expect.objectContaining(entry);
+}
+
 /** Each commit has a test file that calls this, so that the commits are tested side by side. */
 export function describeStoredData(commit: OldCommit): void {
   for (const log of LOGS) describeLog(commit, log);
@@ -137,10 +148,12 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
       await site.configure({ commit, clock, servers, targets: urls, webhook, groups, tenantRules });
 
       // Services refuse Kafka until the command has migrated it. `tandem up` migrates a data folder by itself, and then
-      // adds to its history at once, so the commands read a migrated copy.
-      const migrated = servers ? '' : ' --storage.path=copy';
+      // adds to its history at once, so the commands read a migrated copy. Not so with a renamed pair, because the
+      // migration then delivers the backlog, and a copy would deliver it a second time.
+      const isCopied = servers === undefined && !hasOperatedPair;
+      const migrated = isCopied ? ' --storage.path=copy' : '';
       if (servers) await expect(site.launch('up')).rejects.toThrow('tandem migrate');
-      else await cp(join(site.dir, 'data'), join(site.dir, 'copy'), { recursive: true });
+      if (isCopied) await cp(join(site.dir, 'data'), join(site.dir, 'copy'), { recursive: true });
       // The releases take turns with the steps. `interrupted.e2e.ts` has every write.
       if (servers) await site.killAt('migrate', new RegExp(`^step ${OLD_COMMITS.indexOf(commit) + 2} of`, 'mu'));
       await site.run(`migrate${migrated}`);
@@ -155,7 +168,7 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
             ? openRedisLeaseStore({ url: servers.redisUrl, keyPrefix: 'tandem.', timeoutMs: 30_000 })
             : await openEmbeddedLeaseStore({ path: join(site.dir, folder, 'log'), now: clock.now }),
         );
-      oldLeases = await (await openLeases('copy')).list();
+      oldLeases = await (await openLeases(isCopied ? 'copy' : 'data')).list();
 
       ({ url } = await site.launch('up'));
       // Today's audit adds to the results after a minute.
@@ -205,7 +218,14 @@ function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[
     });
 
     test('the election history, the ledger, the notification log and the rejects read the same', () => {
-      expect(reports).toMatchObject(stillShown(old.reports));
+      const shown = stillShown(old.reports);
+      // A migration that delivers the backlog adds its settings to the history, and those samples to the ledger.
+      const { [HISTORY]: history, [LEDGER]: _ledger, ...others } = shown;
+      const grown = {
+        ...others,
+        [HISTORY]: expect.arrayContaining([history].flat().filter(isElection).map(containing)),
+      };
+      expect(reports).toMatchObject(hasOperatedPair ? grown : shown);
     });
 
     test('elections and pins stay in force', async () => {

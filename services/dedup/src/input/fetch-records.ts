@@ -51,7 +51,7 @@ export async function* fetchEntries(
   try {
     for (let reading = nextReading(); reading !== undefined; reading = nextReading()) {
       for (let batch = await reading.first; batch.done !== true; batch = await reading.batches.next()) {
-        yield* batch.value.records.flatMap((record) => (offsets.delete(record.offset) && entryOf(record)) || []);
+        yield* batch.value.records.flatMap((record) => (offsets.delete(record.offset) ? (entryOf(record) ?? []) : []));
       }
       context.signal.throwIfAborted();
       readings.shift();

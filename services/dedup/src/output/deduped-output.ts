@@ -230,7 +230,10 @@ export function writeEarlier(
 ): void {
   const { record, headers } = entry;
   const body = selectSamples(bodyOf(options, entry, cause.epoch !== undefined), options.settings, positions);
-  if (!body.ok) return reportUnreadable(options, transaction, record);
+  if (!body.ok) {
+    reportUnreadable(options, transaction, record);
+    return;
+  }
   for (const part of body.parts) writeAdded(options, transaction, record, { headers, part, ...cause });
   const emitted = body.keptSamples;
   const { tally } = transaction;
@@ -257,7 +260,10 @@ export function writeMarkers(
   const result = readBody(body, options.settings, (protocol, data) =>
     staleMarkers(protocol, data, { replicaLabel: body.replicaLabel, markerOf }),
   );
-  if (!result.ok) return reportUnreadable(options, transaction, record);
+  if (!result.ok) {
+    reportUnreadable(options, transaction, record);
+    return;
+  }
   const { markers, minTimestampMs, maxTimestampMs } = result;
   if (markers === 0 || record.value === null || entry.headers.pair === undefined) return;
   const value = compressAs(encodingOf(record.value), result.body);

@@ -72,7 +72,7 @@ export class ListedRecord {
   forEachTarget(visit: (key: number, oldestMs: number) => void): void {
     const runs = this.#runs;
     for (let at = 0; at < runs.length; at += NUMBERS) {
-      visit(runs[at] ?? 0, runs[at + 1] || this.#oldestMs);
+      visit(runs[at] ?? 0, knownOr(runs[at + 1], this.#oldestMs));
     }
   }
 
@@ -84,14 +84,18 @@ export class ListedRecord {
       const key = runs[at] ?? 0;
       const word = runs[at + 2] ?? 0;
       const count = word >>> 1;
-      const newestMs = runs[at + 1] || this.#newestMs;
+      const newestMs = knownOr(runs[at + 1], this.#newestMs);
       if (newestMs >= (sinceByKey.get(key) ?? Infinity)) {
-        const oldestMs = runs[at + 1] || this.#oldestMs;
+        const oldestMs = knownOr(runs[at + 1], this.#oldestMs);
         into.push({ record: this, key, from, count, oldestMs, newestMs, hasOnlyMarkers: word % 2 === 1 });
       }
       from += count;
     }
   }
+}
+
+function knownOr(timestampMs: number | undefined, otherMs: number): number {
+  return timestampMs === undefined || Number.isNaN(timestampMs) ? otherMs : timestampMs;
 }
 
 /** The recent records of all replicas of a stream, in the order of the log. */

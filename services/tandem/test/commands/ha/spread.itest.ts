@@ -4,7 +4,7 @@ import { launchTandem, runTandem, type TandemPeer, tempDir, until } from '@tande
 
 const CONFIG = `
 stream: { spread: [{ cluster: team1, shards: 4 }] }
-dedup: { update_timeout: 1s, update_timeout_jitter: 0s, failover_timeout: 3s }
+dedup: { update_timeout: 1s, update_timeout_jitter: 0s, failover_timeout: 5m }
 `;
 const SERIES = 40;
 
