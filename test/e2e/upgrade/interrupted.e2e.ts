@@ -96,7 +96,7 @@ async function stateOf(driver: Log, { config }: Installation, { topics, commits 
   return state;
 }
 
-/** Migrates a copy of the folder. If `diesAfter` is given, a first run ends after that many writes. */
+/** Migrates a copy of the folder. With `diesAfter`, it kills the migration after that many writes and runs it again. */
 async function migrateCopy(installation: Installation, diesAfter?: number): Promise<{ state: object; writes: number }> {
   const data = installation.config.storage.path;
   const path = join(data, 'copy');

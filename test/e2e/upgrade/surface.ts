@@ -110,7 +110,7 @@ const REMOVED = new Set([
   'metric tandem_web_open_to_pages',
 ]);
 
-/** The changelog names these too. All keys below them are gone. */
+/** These sections of the configuration were removed with all their keys. The changelog must name each section. */
 const REMOVED_SECTIONS = ['key forward.targets[].tls.', 'key rollup.alerting.alertmanagers[].tls.'];
 
 function isRemoved(entry: string): boolean {

@@ -219,7 +219,7 @@ class SeriesJudge {
     return this.#isInScrapes(sample) ? undefined : LACKED_BY_SCRAPE;
   }
 
-  /** Names the hole after `last` if a standby's sample does not fill it, just as behind a plain tracker. */
+  /** Returns why dedup need not fill the hole after `last` with `sample`, if a plain tracker leaves that hole too. */
   #acceptedLoss(sample: Sample, last: Traced, next: Traced): string | undefined {
     const { lacksUp, wasLive } = this.#given;
     const marker = this.#output.find(({ timestampMs }) => timestampMs > last.timestampMs);

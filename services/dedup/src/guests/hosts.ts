@@ -2,7 +2,7 @@ import { expectedPauseMs, withPause } from '../election/pauses.ts';
 
 /** The guests of a host are overdue this long after their usual pause. */
 const OVERDUE_MS = 15_000;
-/** Beyond this many hosts, the one that has been quiet for longest is forgotten. */
+/** Dedup remembers this many hosts. For a further one, it forgets the host that it has heard least recently. */
 const MAX_HOSTS = 1024;
 
 interface Host {

@@ -20,7 +20,7 @@ export interface Installation extends Pick<MigrateOptions, 'deliver' | 'unsealed
 
 type RunOptions = Pick<MigrateOptions, 'report' | 'signal' | 'waitMs' | 'isAlertsOnly'>;
 
-/** Migrates the configured log, and returns the state that it had. */
+/** Migrates the configured log. Returns whether the log was absent, of an earlier format or current before that. */
 export async function migrateInstallation(installation: Installation, options: RunOptions): Promise<LogState> {
   const { config, logger, needs, deliver, unsealedMs } = installation;
   const run = (driver: Log, consumers: MigrateOptions['consumers']): Promise<LogState> =>

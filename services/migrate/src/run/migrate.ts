@@ -47,8 +47,8 @@ export async function stateOf({ driver, config }: Pick<MigrationOptions, 'driver
 }
 
 /**
- * Takes a log to today's format, and returns the state that it had. It stores the format last, so after a failure
- * services of any release refuse the log, and it can run again. Of several at a time, one works and the others wait.
+ * Takes a log to today's format, and returns its `LogState` from before. It stores the format last, so after a failure
+ * services refuse the log, and the migration can run again. Of several migrations, one works and the others wait.
  *
  * @throws {CommandExit} 1 if a process uses the log
  * @throws {LogError}

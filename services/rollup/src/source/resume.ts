@@ -125,7 +125,7 @@ export function timesOf(positions: ReadonlyMap<string, Position>): number[] {
 
 /**
  * A group with a history may have run with the longest query offset of all such groups, as each did in formats 1 to 6.
- * The watermark therefore does not tell how far one with a shorter offset has come.
+ * So rollup cannot tell from the watermark up to which time it has evaluated a group whose own offset is shorter.
  */
 function progressOfOnceSlower(
   groups: readonly PlannedGroup[],

@@ -13,7 +13,7 @@ export interface Offer {
   readonly last: LastSample | undefined;
   /** Whether the other series of its target, if it has any, come from the standby at that time. */
   readonly hasCompany: boolean;
-  /** Whether its scrape has any value. That of a failed scrape and of a removed target has only stale markers. */
+  /** Whether the standby got any value in this scrape. If it failed or the target is gone, it sent only stale markers. */
   readonly hasSucceeded: boolean;
   /** Whether the standby has a later value of its series. */
   readonly isOutlived: boolean;

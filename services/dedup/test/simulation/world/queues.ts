@@ -26,7 +26,7 @@ const MAX_BACKOFF_MS = 12_000;
 const FIRST_RETRY_MS = 1000;
 const MAX_RETRY_MS = 60_000;
 
-/** Sends a replica's samples through its queues. */
+/** Simulates how a replica's remote-write queues batch its samples into requests, and when those arrive. */
 export function send(
   world: World,
   cluster: Cluster,
