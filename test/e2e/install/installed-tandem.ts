@@ -57,7 +57,7 @@ export function testInstalledTandem(user: User, commit: () => string): void {
   test('carries the licences of the bundled libraries', () => {
     const notices = files().filter((file) => file.endsWith('tandem-ha/THIRD-PARTY-NOTICES.txt'));
     expect(notices.map(read).join('')).toMatch(/^kafkajs \S+\s+The MIT License/mu);
-    expect(notices.map(read).join('')).toContain('For Zstandard software');
+    expect(notices.map(read).join('')).toContain('Copyright The OpenTelemetry Authors');
   });
 
   test('carries the alerting rules for Tandem itself', () => {
