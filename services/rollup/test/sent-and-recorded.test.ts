@@ -86,3 +86,39 @@ test.each([
   const scrape = Object.fromEntries(hosts.map((host) => [`free{host="${host}"}`, 9]));
   expect(Object.keys(await seenAfter(groups, [scrape])).sort()).toEqual(hosts);
 });
+
+/** A replica runs `sum by (job) (queue)` too, and adds its external labels to the results. */
+const JOBS = ['a', 'b', 'c', 'd'];
+const WITH_COPIES: Scrape = Object.fromEntries(
+  JOBS.flatMap((job) => [
+    [`queue{job="${job}",instance="i"}`, 15],
+    [`job:queue{job="${job}",region="eu"}`, 15],
+  ]),
+);
+const SUMMING = { record: 'job:queue', expr: 'sum by (job) (queue)' };
+
+test.each(
+  ['all', 'each'].flatMap((name) =>
+    [
+      ['sum(job:queue)', '60'],
+      ['sum by (region) (job:queue)', '60'],
+      ['sum(job:queue offset 1m)', '60'],
+      ['sum(max_over_time(job:queue[5m]))', '60'],
+      ['sum(max_over_time(job:queue[1d]))', '60'],
+      ['sum({__name__=~"job:.*"})', '60'],
+      ['sum(job:queue{region="eu"})', '60'],
+      ['job:queue and on (region) job:queue{region="eu"}', undefined],
+    ].map(([expr, all]) => ({ name, expr, all })),
+  ),
+)("$expr does not read a replica's copy beside the result (group $name)", async ({ name, expr, all }) => {
+  const groups = [{ name, rules: [SUMMING, { record: 'seen', expr }] }];
+  expect(await seenAfter(groups, [WITH_COPIES, WITH_COPIES])).toEqual({ all });
+  const seen = [...pipeline.recorded().keys()].filter((key) => key.startsWith('2 __name__ seen '));
+  expect(seen).toHaveLength(all === undefined ? 0 : 1);
+});
+
+test("a target's own series is no copy of a sum that has its name", async () => {
+  const groups = [{ name: 'all', rules: [SUMMING, { record: 'seen', expr: 'sum(job:queue)' }] }];
+  const scrape = { 'queue{job="a",instance="old"}': 1, 'job:queue{job="a",instance="new"}': 20 };
+  expect(await seenAfter(groups, [scrape])).toEqual({ all: '21' });
+});

@@ -1,3 +1,5 @@
+import { entryOf } from '@tandem/runtime/maps';
+
 import { ALL_SENDERS, clusterOf, type Lane, type MissingClusters, tenantOf } from '../lanes/lanes.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { hasAlertingRules, hasLanePerCluster, isEvaluation, type PlannedGroup } from '../plan/planned-group.ts';
@@ -7,7 +9,7 @@ import { alertBy, isActive, type Snapshot } from './alert.ts';
 import type { AlertRoom, RefusedAlerts } from './alert-room.ts';
 import { AlertsEvaluation, type AlertsOutcome } from './alerts-evaluation.ts';
 import { followRules } from './follow-rules.ts';
-import type { Fates, PlacedAlert } from './heirs.ts';
+import type { Fates } from './heirs.ts';
 import { type Inheritance, OFFERED, offersIn, withInheritance } from './inherit-alerts.ts';
 import { joinSnapshots, laneOfSnapshot, splitSnapshot } from './lane-snapshots.ts';
 import type { Missing } from './missing-clusters.ts';
@@ -129,9 +131,10 @@ export class GroupAlerts {
     const { name: group, file } = storedNameOf(planned.group);
     const timeMs = Math.max(this.timeMs, tickMs - 1);
     const own = new Map(this.ofTenants.map(({ tenant, rules }) => [tenant, rules]));
+    const takenBy = Map.groupBy(taken, ({ place }) => place.tenant);
+    const offeredTo = Map.groupBy(offered, ({ place }) => place.tenant);
     const summaries = Array.from(new Set([...own.keys(), ...tenants]), (tenant) => {
-      const isOwn = ({ place }: PlacedAlert): boolean => place.tenant === tenant;
-      const inheritance = { taken: taken.filter(isOwn), offered: offered.filter(isOwn) };
+      const inheritance = { taken: takenBy.get(tenant) ?? [], offered: offeredTo.get(tenant) ?? [] };
       const rules = withInheritance(own.get(tenant) ?? [], planned, inheritance);
       return { tenant, file, group, timeMs, intervalMs, isFinal: false, isSummary: true, rules };
     });
@@ -159,6 +162,7 @@ export class GroupAlerts {
 
   #begin(header: Header, limit: number, tick: Tick, planned?: PlannedGroup): Map<Lane, AlertsEvaluation> {
     const rules = planned?.rules ?? [];
+    const missingIn = this.#missingByLane(tick.missing);
     const evaluationOf = (lane: Lane): AlertsEvaluation => {
       const previous = followRules(this.#byLane.get(lane)?.rules ?? [], rules);
       return new AlertsEvaluation(previous, {
@@ -169,7 +173,7 @@ export class GroupAlerts {
         groupId: planned?.id,
         offers: offersIn(previous, rules),
         sureness: this.sureFor?.(tenantOf(lane), header.timeMs),
-        missing: this.#missingIn(lane, tick),
+        missing: missingIn.get(lane),
         memory: this.#memory,
         clusterLabel: this.labelOf(tenantOf(lane)),
         keep: (snapshot, refused) => {
@@ -181,11 +185,19 @@ export class GroupAlerts {
     return new Map(Array.from(new Set(tick.lanes), (lane) => [lane, evaluationOf(lane)]));
   }
 
-  #missingIn(lane: Lane, { missing }: Tick): Missing | undefined {
-    const own = [...(missing ?? [])].filter(([cluster]) => cluster === lane || tenantOf(cluster) === lane);
-    const clusters = new Map(own.map(([cluster, lastSeenMs]) => [clusterOf(cluster) ?? '', lastSeenMs]));
-    const areAll = clusters.delete(ALL_SENDERS);
-    return clusters.size === 0 ? undefined : { label: this.labelOf(tenantOf(lane)), clusters, areAll };
+  /** A missing cluster counts in its own lane and in its tenant's. */
+  #missingByLane(missing: MissingClusters = new Map()): ReadonlyMap<Lane, Missing> {
+    const seenByLane = new Map<Lane, Map<string, number>>();
+    for (const [own, lastSeenMs] of missing) {
+      for (const lane of [own, tenantOf(own)])
+        entryOf(seenByLane, lane, () => new Map()).set(clusterOf(own) ?? '', lastSeenMs);
+    }
+    const byLane = new Map<Lane, Missing>();
+    for (const [lane, clusters] of seenByLane) {
+      const areAll = clusters.delete(ALL_SENDERS);
+      if (clusters.size > 0) byLane.set(lane, { label: this.labelOf(tenantOf(lane)), clusters, areAll });
+    }
+    return byLane;
   }
 
   #keep(snapshot: Snapshot): void {

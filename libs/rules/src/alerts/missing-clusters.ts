@@ -78,10 +78,16 @@ export function withoutMissing(
 class MissingNames {
   readonly #missing: Missing;
   readonly #partial: ReadonlySet<string>;
+  #listed: string | undefined;
 
   constructor(missing: Missing) {
     this.#missing = missing;
     this.#partial = new Set([...missing.clusters.keys()].flatMap(partialNamesOf));
+  }
+
+  /** The first of their names, and the number of the others. */
+  get listed(): string {
+    return (this.#listed ??= namesOf(this.#missing.clusters));
   }
 
   /** Returns the cluster that the labels name, or an empty name if they leave it open. */
@@ -134,7 +140,7 @@ function withAnnotation(alert: Alert, clusters: Missing['clusters'], names: Miss
   const cluster = names.clusterOf(alert.labels);
   if (stateOf(alert) === 'resolved' || (cluster !== '' && !clusters.has(cluster))) return alert;
   const others = alert.annotations.filter(({ name }) => name !== MISSING_CLUSTERS);
-  const value = cluster || namesOf(clusters);
+  const value = cluster || names.listed;
   return { ...alert, annotations: sortedByName([...others, { name: MISSING_CLUSTERS, value }]) };
 }
 

@@ -12,15 +12,17 @@ import {
 import { type GroupPartial, type PartialsByLeaf, singleAggregator } from '@tandem/promql/aggregate';
 import { entryOf } from '@tandem/runtime/maps';
 
+import { laneOf } from '../lanes/lanes.ts';
 import type { Alerting } from '../plan/alerting.ts';
 import type { Lack } from '../plan/losses.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { dueSubqueries, isEvaluation, type PlannedGroup, type PlannedRule } from '../plan/planned-group.ts';
 import type { Clusters, Inputs, Leaf, Origins, RuleCluster } from '../plan/program.ts';
-import { isAlerting, isRecordedAs, recordElements, storable } from '../plan/rule.ts';
+import { isAlerting, isRecordedAs, recordElements, storable, withinLimit } from '../plan/rule.ts';
 import { overLimitProblem } from '../plan/tenant-leaves.ts';
 import { ClusterShares, describeFailures, type Partials } from './cluster-shares.ts';
 import { seriesOfFailedStep } from './failed-steps.ts';
+import type { InlinedResults } from './inlined-results.ts';
 import type { TenantHistory } from './recorded-history.ts';
 import { failuresIn, type RuleFailure } from './rule-failures.ts';
 import { hasViews, indexOfFailures, viewReader } from './views.ts';
@@ -70,6 +72,8 @@ interface EvaluationContext {
   readonly originsInHistory?: ((leaf: Leaf) => Origins) | undefined;
   /** Returns the previous output of the rule at an index, if known. */
   readonly lastOf?: (rule: number) => LastRecorded;
+  /** Without it, a rule fails with those that are inlined into it. */
+  readonly inlined?: InlinedResults;
   /** Tells whether a rule depends on lost samples. */
   readonly lackOf?: ((rule: PlannedRule) => Lack | undefined) | undefined;
   /** Tells where a rule fails because this partition has had no memory for its partials. */
@@ -165,9 +169,7 @@ function evaluateRule(planned: PlannedRule, inputs: Inputs, limit: number): Rule
   const { clusters, cluster } = inputs;
   if (clusters !== undefined) return evaluateInEachCluster(planned, clusters, inputs.last, limit);
   try {
-    const elements = recordElements(program(inputs), rule, cluster);
-    if (limit <= 0 || elements.length <= limit) return dropUnstorable(elements);
-    return { ok: false, problem: `exceeded limit of ${limit} with ${elements.length} series` };
+    return dropUnstorable(withinLimit(recordElements(program(inputs), rule, cluster), limit));
   } catch (error) {
     if (error instanceof EvaluationError) return { ok: false, problem: error.message };
     throw error;
@@ -219,15 +221,15 @@ function inputsOfRules(
     ofHistory: (leaf) => history?.evaluate(leaf, timeMs, leaf.sent && ofStream(leaf.sent.leaf)) ?? [],
   });
   const all = withHistory((leaf) => read(leaf, 'on-time', 'missing', 'late'));
-  const inputs = inputsOf(all, timeMs, isPrimary);
+  const inputs = inputsOf(all, context);
   const newest = withHistory((leaf) => read(leaf, 'on-time', 'missing', 'late-newest'));
   const isUneven = hasViews(planned, partials);
-  const ofAlerts = isUneven ? inputsOf(newest, timeMs, isPrimary) : inputs;
+  const ofAlerts = isUneven ? inputsOf(newest, context) : inputs;
   // A source of 0.5.0 sends the newest samples only for the leaves of alerting rules.
   const newestIfSent = (leaf: Leaf): readonly GroupPartial[] =>
     (read(leaf, 'late-newest').length > 0 ? newest : all).ofStream(leaf);
   const isNewest = isUneven && context.provisional !== undefined;
-  const ofOthers = isNewest ? inputsOf(withHistory(newestIfSent), timeMs, isPrimary) : inputs;
+  const ofOthers = isNewest ? inputsOf(withHistory(newestIfSent), context) : inputs;
   const originsOf = ({ leaves = [], historyLeaves = [] }: PlannedRule): Origins => {
     const recorded = historyLeaves.flatMap((leaf) => context.originsInHistory?.(leaf) ?? []);
     return {
@@ -254,12 +256,17 @@ function inputsOfRules(
       ...(history?.failuresOf(rule, timeMs) ?? []),
     ];
   };
-  const failing = ({ problem }: RuleFailure): Inputs => inputsOf(failingWith(problem), timeMs, isPrimary);
+  // These failures are Tandem's own, so no reader may take them for a lack of results.
+  const failing = ({ problem }: RuleFailure): Inputs => inputsOf(failingWith(problem), { timeMs, isPrimary });
   if (group.perCluster === undefined) return (rule) => failuresOf(rule).map(failing)[0] ?? inputsFor(rule);
   const name = clusterLabelOf(group.perCluster, tenant);
   // All of a cluster is in one partition, which is therefore the primary of its constants.
   const shares = new ClusterShares(all, (share, cluster) =>
-    inputsOf(share, timeMs, true, { name: cluster, labels: labelsOfCluster(cluster, name).map(sharedLabel) }),
+    inputsOf(
+      share,
+      { ...context, isPrimary: true },
+      { name: cluster, labels: labelsOfCluster(cluster, name).map(sharedLabel) },
+    ),
   );
   return (rule) => {
     const byCluster = shares.inputsFor(rule, group.isLabel);
@@ -280,8 +287,7 @@ function failingWith(problem: string): Partials {
 
 function inputsOf(
   { ofStream, ofHistory }: Partials,
-  timeMs: number,
-  isPrimary: boolean,
+  { timeMs, isPrimary, tenant = '', inlined: kept }: EvaluationContext,
   cluster?: RuleCluster,
 ): Inputs {
   const merged = new Map<string, readonly Element[]>();
@@ -289,7 +295,9 @@ function inputsOf(
     entryOf(merged, leaf.id, () => mergePartials(leaf, ofStream(leaf)));
   const historyOf: Inputs['historyOf'] = (leaf, streamLeaf) =>
     mergePartials(leaf, streamLeaf ? [...ofStream(streamLeaf), ...ofHistory(leaf)] : ofHistory(leaf));
-  return { timeMs, isPrimary, elementsOf, historyOf, partialsOf: ofStream, last: NOTHING_RECORDED, cluster };
+  const inlined: Inputs['inlined'] = (key, evaluate) =>
+    kept?.at(key + laneOf(tenant, cluster?.name), timeMs, evaluate) ?? evaluate();
+  return { timeMs, isPrimary, elementsOf, historyOf, inlined, partialsOf: ofStream, last: NOTHING_RECORDED, cluster };
 }
 
 function dropUnstorable(elements: readonly Element[]): RuleOutcome {

@@ -1,7 +1,7 @@
 // Joins the series that senders send under a recorded name with the recorded ones (rollup's SPEC.md, "Sent and
 // recorded series").
-import { fingerprintOf } from '@tandem/prometheus/series';
-import { filterLabels, WITHOUT_METADATA } from '@tandem/promql';
+import { clusterOfSeries, fingerprintOf, type Label } from '@tandem/prometheus/series';
+import { filterLabels, matchesAll, WITHOUT_METADATA } from '@tandem/promql';
 import { type GroupPartial, singleAggregator } from '@tandem/promql/aggregate';
 import type { SampleSource } from '@tandem/promql/window';
 
@@ -22,7 +22,7 @@ export interface HistoryView {
 }
 
 /**
- * Evaluates a leaf over the history, and adds the sent series. No labels count twice.
+ * Evaluates a leaf over the history, and adds the sent series. A result and its copies never count together.
  *
  * @param sent the partials of the leaf's `sent.leaf`
  */
@@ -31,20 +31,37 @@ export function evaluateWithSent(
   sent: readonly GroupPartial[],
   { tenant, timeMs, stage, timeOf, store }: HistoryView,
 ): readonly GroupPartial[] {
-  if (sent.length === 0) return stage?.evaluate(timeMs, leaf, timeOf, store) ?? [];
+  if (stage === undefined) return sent.flatMap((each) => asPartialsOf(leaf, each));
+  if (sent.length === 0) return stage.evaluate(timeMs, leaf, timeOf, store);
   const clusterLabel = leaf.perCluster && clusterLabelOf(leaf.perCluster, tenant);
+  const isPreferred = leaf.sent?.isPreferred === true;
   const counting: GroupPartial[] = [];
   const replaced = new Set<number>();
   for (const each of sent) {
-    const { high, low } = fingerprintOf(clusterLabel ? withClusterLabels(each.labels, clusterLabel) : each.labels);
-    const twin = stage?.find(high, low) ?? UNSELECTED;
-    if (twin !== UNSELECTED) {
-      if (leaf.sent?.isPreferred !== true && stage?.goesOn(twin, timeMs, leaf, store) === true) continue;
-      replaced.add(twin);
-    }
+    const labels = clusterLabel ? withClusterLabels(each.labels, clusterLabel) : each.labels;
+    // What a rule reads of its own name is its input, so it is no copy unless the labels are the same.
+    const originals = (isPreferred ? [labels] : stage.shapes.originalsOf(labels))
+      .filter((original) => isSelectedBeside(leaf, original, labels, clusterLabel))
+      .map((original) => fingerprintOf(original))
+      .map(({ high, low }) => stage.find(high, low) ?? UNSELECTED)
+      .filter((series) => series !== UNSELECTED);
+    if (!isPreferred && originals.some((series) => stage.goesOn(series, timeMs, leaf, store))) continue;
+    for (const series of originals) replaced.add(series);
     counting.push(...asPartialsOf(leaf, each));
   }
-  return [...counting, ...(stage?.evaluate(timeMs, leaf, timeOf, store, replaced) ?? [])];
+  return [...counting, ...stage.evaluate(timeMs, leaf, timeOf, store, replaced)];
+}
+
+/** The history may have a result only for other leaves, or for the rules of other clusters. */
+function isSelectedBeside(
+  { program }: Leaf,
+  result: readonly Label[],
+  sent: readonly Label[],
+  clusterLabel: string | undefined,
+): boolean {
+  const isOfSameCluster =
+    clusterLabel === undefined || clusterOfSeries(result, clusterLabel) === clusterOfSeries(sent, clusterLabel);
+  return isOfSameCluster && matchesAll(program.matchers, result);
 }
 
 /** A sent series comes with all its labels. This drops those that the leaf would have. */

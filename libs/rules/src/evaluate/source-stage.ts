@@ -19,6 +19,7 @@ import { joinChunk } from '../parts/join-chunk.ts';
 import { decodeName, encodeName, nameToText, type PartSeries, type SeriesName } from '../parts/part-series.ts';
 import type { PastWindow } from '../parts/past-window.ts';
 import { coverOf, sealedUntil } from '../parts/spans.ts';
+import { ResultShapes } from '../plan/copies.ts';
 import { clusterLabelOf } from '../plan/per-cluster.ts';
 import { type ClusterLabels, type Leaf, windowInMemoryOf } from '../plan/program.ts';
 import { isSaved } from '../plan/saved-leaves.ts';
@@ -112,6 +113,8 @@ export class SourceStage {
   readonly #store = new SampleStore();
   /** Only the history has any. */
   readonly provisional = new ProvisionalSamples(this.#store);
+  /** Only the history has any. */
+  readonly shapes = new ResultShapes();
   readonly #window: SeriesWindow = { ...createWindow(), middle: undefined };
   /** The series that long windows select, by id. Parts need their names. */
   readonly #named = new Map<number, NamedSeries>();
@@ -303,7 +306,10 @@ export class SourceStage {
     this.#lists.assign(series, selecting.map(stateOf), holding.map(stateOf));
     if (holding.length < willing.length) this.#lists.keepOffering(series);
     this.#nameCluster(series, name);
-    if (this.#turns !== undefined) this.#writers[series] = this.#turns.writerOf(this.#tenant, labels);
+    if (this.#turns !== undefined) {
+      this.#writers[series] = this.#turns.writerOf(this.#tenant, labels);
+      this.shapes.add(labels);
+    }
     for (const place of holding) if (!joined.includes(place.state)) place.state.join(series, labels, place, pair);
     const leaves = this.#lists.holding(series);
     if (!leaves.some(this.#saves ? holdsSaved : isLong)) return series;

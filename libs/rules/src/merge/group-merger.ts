@@ -5,6 +5,7 @@ import type { ProvisionalTick } from '@tandem/promql/window';
 
 import type { AlertsEvaluation, AlertsOutcome } from '../alerts/alerts-evaluation.ts';
 import type { MergeMemory } from '../budget/merge-memory.ts';
+import { InlinedResults } from '../evaluate/inlined-results.ts';
 import { evaluateRules, partitionerOf, type RuleOutcome, type TickOutcome } from '../evaluate/merge-stage.ts';
 import type { RecordedHistory } from '../evaluate/recorded-history.ts';
 import { RecordedSeries } from '../evaluate/recorded-series.ts';
@@ -62,6 +63,7 @@ export class GroupMerger {
   readonly #provisional = new RecordedSeries();
   /** The series that the history has of rules which wait for a fill. */
   readonly #unstored = new RecordedSeries();
+  readonly #inlined = new InlinedResults();
   /** The lanes that it has taken over from an earlier version, and not recorded yet. */
   readonly #continued = new Set<Lane>();
 
@@ -78,7 +80,7 @@ export class GroupMerger {
   }
 
   get lastResults(): number {
-    return this.#series.size + this.#provisional.size + this.#unstored.size;
+    return this.#series.size + this.#provisional.size + this.#unstored.size + this.#inlined.size;
   }
 
   /** Takes the last results from the log. */
@@ -141,6 +143,7 @@ export class GroupMerger {
     const context = { tenant, timeMs, isPrimary, isInactive, history, provisional, originsInHistory, lastOf };
     const tick = evaluateRules(planned, partials ?? new Map(), {
       ...context,
+      inlined: this.#inlined,
       lackOf: run.lackOf,
       failuresOf: (rule) => this.#memory.failuresOf(rule, lane, timeMs),
       fills: isProvisional ? undefined : fills,

@@ -19,6 +19,8 @@ export interface Inputs {
   /** Returns a leaf's unmerged partials. */
   readonly partialsOf: (leaf: Leaf) => readonly GroupPartial[];
   readonly last: LastRecorded;
+  /** Evaluates an inlined rule, which the key names. If that fails, it returns what a reader would still find of it. */
+  readonly inlined: (key: string, evaluate: () => readonly Element[]) => readonly Element[];
   /** If a group runs for each cluster, a rule is evaluated on each of these in place of the inputs of all clusters. */
   readonly clusters?: Clusters;
   /** The cluster to which the inputs are limited. Their elements lack its labels. */

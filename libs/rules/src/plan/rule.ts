@@ -1,6 +1,6 @@
 import { isStorable } from '@tandem/prometheus/histogram';
 import { compareText, type Label, sharedLabel } from '@tandem/prometheus/series';
-import { distinct, type Element, labelValue, withLabels } from '@tandem/promql';
+import { distinct, type Element, EvaluationError, labelValue, withLabels } from '@tandem/promql';
 import {
   type Aggregation,
   type BinaryOperation,
@@ -115,6 +115,12 @@ function labelsSetBy(rule: RecordedAs, cluster: RuleCluster | undefined): readon
   if (cluster === undefined) return own;
   const others = own.filter(({ name }) => cluster.labels.every((label) => label.name !== name));
   return [...others, ...cluster.labels].sort((a, b) => compareText(a.name, b.name));
+}
+
+/** @throws {EvaluationError} if a rule has more results than its group's limit, unless that is zero or less */
+export function withinLimit(results: readonly Element[], limit: number): readonly Element[] {
+  if (limit <= 0 || results.length <= limit) return results;
+  throw new EvaluationError(`exceeded limit of ${limit} with ${results.length} series`);
 }
 
 /** Drops values that a store would reject. Prometheus drops them too, so dependent rules never see them. */
