@@ -83,7 +83,22 @@ export function yamlFilesAt(fileOrDirectory: string): readonly string[] {
 
 /** Expands a pattern, skipping directories such as the `..data` of a mounted ConfigMap. A plain path is kept. */
 export function globFiles(pattern: string): readonly string[] {
-  return /[*?[]/u.test(pattern) ? glob(pattern).filter((file) => !isDirectory(file)) : glob(pattern);
+  return isPattern(pattern) ? glob(pattern).filter((file) => !isDirectory(file)) : glob(pattern);
+}
+
+/**
+ * Returns the rule files of a pattern, a directory or a path. As in Prometheus, a pattern may match none.
+ *
+ * @throws if a plain path names nothing
+ */
+export function ruleFilesAt(pattern: string): readonly string[] {
+  const matches = globFiles(pattern);
+  if (matches.length === 0 && !isPattern(pattern)) throw new Error(`there is no file ${pattern}`);
+  return matches.flatMap(yamlFilesAt).filter((file) => !isDirectory(file));
+}
+
+function isPattern(text: string): boolean {
+  return /[*?[]/u.test(text);
 }
 
 /** Expands patterns and directories, and never throws. A pattern that cannot be expanded stands for itself. */

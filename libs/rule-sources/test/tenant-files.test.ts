@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { afterAll, expect, test } from '@jest/globals';
@@ -36,7 +36,17 @@ test('a file is offered once two polls agree, so that a half-written one is not'
   expect(poll()).toMatchObject([{ state: 'listed', offers: [{ tenant: 'a', text: 'groups: []' }] }]);
 });
 
-test('a pattern without files fails, so that its rules go on', () => {
+test('the rules of a pattern end with its last file', () => {
+  const file = join(folder.path, 'last.yaml');
+  const poll = follow(join(folder.path, '*.yaml'));
+  writeFileSync(file, 'groups: []');
+  poll();
+  rmSync(file);
+  poll();
+  expect(poll()).toMatchObject([{ state: 'listed', offers: [] }]);
+});
+
+test('a pattern that has never had files fails, so that its rules go on', () => {
   const poll = follow(join(folder.path, 'unmounted/*.yml'));
   poll();
   expect(poll()).toMatchObject([{ state: 'failed', problem: expect.stringContaining('there is no file') }]);

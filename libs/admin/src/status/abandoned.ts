@@ -4,6 +4,15 @@ import { SILENT_AFTER_MS } from './rate-history.ts';
 /** The metrics by which instances name the hash of what they have read. */
 const METRICS = { dedup: 'tandem_dedup_settings_info', rollup: 'tandem_rollup_rule_files_info' } as const;
 
+/** Whether a running instance of a service is known to have the files or settings with a hash. */
+export function isHeldAmong(
+  service: keyof typeof METRICS,
+  { instances }: Pick<Instances, 'instances'>,
+  hash: string,
+): boolean {
+  return seriesOf(instances, METRICS[service], { hash }).length > 0;
+}
+
 /**
  * Returns a function that tells whether no running instance of a service has the files or settings with a hash any
  * more. One that has just started or restarts has no report, so the hash must have been missing for as long as it takes

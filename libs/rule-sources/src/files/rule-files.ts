@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 
 import { CommandExit } from '@tandem/admin/command-exit';
-import { filesMatching, globFiles, yamlFilesAt } from '@tandem/admin/glob';
+import { filesMatching, ruleFilesAt } from '@tandem/admin/glob';
 import { readOnce } from '@tandem/admin/last-good';
 import { type ReadAggregation, readStreamAggregation } from '@tandem/aggregates/stream';
 import { oddCharacters } from '@tandem/go/yaml';
@@ -25,6 +25,11 @@ interface Aggregations {
   readonly names: readonly string[];
 }
 
+interface Reader {
+  readonly seen: RuleConfig['seen'];
+  readonly logger: Pick<Logger, 'warn'>;
+}
+
 type FileOutcome<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly problems: ReadAggregation['refusals'] };
@@ -37,12 +42,12 @@ export function readRuleGroups(config: RuleConfig, logger: Pick<Logger, 'warn'>)
     queryOffsetMs: rollup.query_offset,
     withAlerting: isAlerting(config),
   };
-  const groups = readAll('rule_files', rollup.rule_files, seen, (text, file) => {
+  const groups = readAll('rule_files', rollup.rule_files, { seen, logger }, (text, file) => {
     const outcome = readRuleFile(text, file, defaults);
     if (outcome.ok) logWarnings(file, outcome.warnings, logger);
     return outcome.ok ? { ok: true, value: outcome.groups } : outcome;
   }).flat();
-  const isPerCluster = perClusterTest(rollup, groups, seen);
+  const isPerCluster = perClusterTest(rollup, groups, { seen, logger });
   const perCluster = perClusterSettings(dedup);
   return groups.map((group) => ({
     ...withStoredName(group, storedNames),
@@ -51,15 +56,15 @@ export function readRuleGroups(config: RuleConfig, logger: Pick<Logger, 'warn'>)
   }));
 }
 
-/** @throws {CommandExit} 2 if an entry of `rollup.per_cluster` selects nothing, because the clusters would be mixed */
+/** @throws {CommandExit} 2 if `rollup.per_cluster` names a file or group that is not loaded, because the clusters would be mixed */
 function perClusterTest(
   { per_cluster: { files: patterns, groups: names }, rule_files: loaded }: RuleConfig['rollup'],
   groups: readonly RuleGroup[],
-  seen: RuleConfig['seen'],
+  reader: Reader,
 ): (group: RuleGroup) => boolean {
   if (patterns.length + names.length === 0) return () => false;
-  const files = new Set(readAll('per_cluster.files', patterns, seen, (_, file) => ({ ok: true, value: file })));
-  const known = new Set(loaded.flatMap((pattern) => readOnce(seen?.files, pattern, expandPattern)));
+  const files = new Set(readAll('per_cluster.files', patterns, reader, (_, file) => ({ ok: true, value: file })));
+  const known = new Set(loaded.flatMap((pattern) => readOnce(reader.seen?.files, pattern, expandPattern)));
   const problems = [
     ...[...files].filter((file) => !known.has(file)).map((file) => `files: ${file} is not among rollup.rule_files`),
     ...names
@@ -110,7 +115,7 @@ export function readAggregations(
     isInputForwarded: forward.targets.length > 0,
     env: process.env,
   };
-  const files = readAll('stream_aggregation_files', rollup.stream_aggregation_files, seen, (text, file) => {
+  const files = readAll('stream_aggregation_files', rollup.stream_aggregation_files, { seen, logger }, (text, file) => {
     const outcome = readStreamAggregation(text, { file, ...options });
     if (outcome.ok) logWarnings(file, oddCharacters(text, 'settings'), logger);
     return outcome.ok ? { ok: true, value: { file, aggregations: outcome.aggregations } } : outcome;
@@ -145,7 +150,7 @@ export function aggregatedAs(names: Aggregations['names']): (metric: string) => 
 function readAll<T>(
   key: string,
   patterns: readonly string[],
-  seen: RuleConfig['seen'],
+  { seen, logger }: Reader,
   read: (text: string, file: string) => FileOutcome<T>,
 ): readonly T[] {
   const problems: string[] = [];
@@ -163,7 +168,13 @@ function readAll<T>(
     problems.push(...outcome.problems.map(({ line, column, message }) => `${file}:${line}:${column}: ${message}`));
     return [];
   };
-  const files = new Set(patterns.flatMap((pattern) => orProblem(() => readOnce(seen?.files, pattern, expandPattern))));
+  const filesOf = (pattern: string): readonly string[] => {
+    const found = readOnce(seen?.files, pattern, expandPattern);
+    if (found.length === 0)
+      logger.warn({ reason: `rollup.${key}: no file matches ${pattern}` }, 'rules may be missing');
+    return found;
+  };
+  const files = new Set(patterns.flatMap((pattern) => orProblem(() => filesOf(pattern))));
   const values = [...files].flatMap((file) => orProblem(() => readOne(file)));
   if (problems.length > 0) throw CommandExit.usage(problems.join('\n'));
   return values;
@@ -173,9 +184,7 @@ function readAll<T>(
  * Returns absolute paths, because a new group is named by its file, whatever the working directory is.
  */
 function expandPattern(pattern: string): readonly string[] {
-  const matches = globFiles(pattern).flatMap(yamlFilesAt);
-  if (matches.length === 0) throw new Error(`there is no file ${pattern}`);
-  return matches.map((file) => resolve(file));
+  return ruleFilesAt(pattern).map((file) => resolve(file));
 }
 
 function logWarnings(file: string, warnings: ReadAggregation['notes'], logger: Pick<Logger, 'warn'>): void {

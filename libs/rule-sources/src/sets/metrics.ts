@@ -8,7 +8,7 @@ export const RULE_SET_METRICS = {
   }),
   ownFiles: gauge({
     name: 'tandem_rollup_rule_files_info',
-    help: 'A hash of the rule files that the instance has read, without their paths. All instances run those that were read last.',
+    help: 'A hash of the rule files that the instance has read, without their paths. All instances run the files of one of them.',
     labels: ['hash'],
   }),
 };

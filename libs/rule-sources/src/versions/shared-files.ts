@@ -1,5 +1,6 @@
-// All instances run the rule files that one of them has read last (see "Rule files in the log" in rollup's SPEC.md).
+// All instances run the same version of the rule files (see "Rule files in the log" in rollup's SPEC.md).
 import { LogError } from '@tandem/log';
+import { rulesIdOf } from '@tandem/rules/groups';
 import { type Logger, NO_LOGGER } from '@tandem/runtime/telemetry';
 
 import type { RuleConfig } from '../config/rule-config.ts';
@@ -11,6 +12,8 @@ import { type FilesAccess, StoredFiles } from './stored-files.ts';
 export interface SharedFilesOptions extends FilesAccess {
   /** The instance's present configuration, for all that a version leaves open. */
   readonly config: () => RuleConfig;
+  /** Resolves to whether another instance is known to run, and to have files with a content hash. */
+  readonly isHeld: (hash: string) => Promise<boolean>;
   /** Resolves to whether no running instance has files with a content hash any more. */
   readonly isAbandoned: (hash: string) => Promise<boolean>;
   readonly logger: Pick<Logger, 'info' | 'warn'>;
@@ -20,10 +23,11 @@ export interface SharedFilesOptions extends FilesAccess {
 interface OwnFiles {
   readonly version: FilesVersion;
   /**
-   * An `unsent` version has yet to be put in force. A `stand-in` is the last good copy of files that were refused, and
-   * gives way to any version in the log.
+   * An `unsent` version has yet to be put in force. That of a start is `starting`, and then `waiting` if it would take
+   * rules from another instance. A `stand-in` is the last good copy of files that were refused, and gives way to any
+   * version in the log.
    */
-  readonly state: 'unsent' | 'sent' | 'stand-in';
+  readonly state: 'starting' | 'waiting' | 'unsent' | 'sent' | 'stand-in';
 }
 
 /** Decides which version of the rule files an instance runs. It allows one look at a time. */
@@ -39,7 +43,7 @@ export class SharedFiles {
   constructor(options: SharedFilesOptions, version: FilesVersion, isStandIn: boolean) {
     this.#options = options;
     this.#stored = new StoredFiles(options);
-    this.#own = { version, state: isStandIn ? 'stand-in' : 'unsent' };
+    this.#own = { version, state: isStandIn ? 'stand-in' : 'starting' };
     this.#inForce = version;
   }
 
@@ -65,9 +69,12 @@ export class SharedFiles {
    * so a reload for another reason takes back no edit that has yet to reach this instance.
    */
   offer(version: FilesVersion): boolean {
-    const isChanged = this.#own.state === 'stand-in' || versionIdOf(version) !== versionIdOf(this.#own.version);
-    if (isChanged) this.#own = { version, state: 'unsent' };
-    return isChanged;
+    const { version: before, state } = this.#own;
+    if (state !== 'stand-in' && versionIdOf(version) === versionIdOf(before)) return false;
+    // A sidecar may copy the files one by one. Such a reload says nothing against the rules that are still to come.
+    const isStarting = (state === 'starting' || state === 'waiting') && this.#onlyAdds(before, version);
+    this.#own = { version, state: isStarting ? 'starting' : 'unsent' };
+    return true;
   }
 
   /**
@@ -79,9 +86,10 @@ export class SharedFiles {
   async look(signal: AbortSignal): Promise<void> {
     try {
       await this.#follow(signal);
+      if (this.#own.state === 'starting') await this.#settleStart();
       if (await this.#isOwnDue()) await this.#publish(signal);
     } catch (error) {
-      if (error instanceof LogError && !error.retryable && this.#own.state === 'unsent') this.#runOwn();
+      if (error instanceof LogError && !error.retryable && isToSend(this.#own)) this.#runOwn();
       throw error;
     }
   }
@@ -97,12 +105,29 @@ export class SharedFiles {
     } else this.#inForce = newest;
   }
 
+  async #settleStart(): Promise<void> {
+    const { isHeld, logger } = this.#options;
+    const own = this.#own;
+    const { newest } = this.#stored;
+    const waits = newest !== undefined && !this.#onlyAdds(newest, own.version) && (await isHeld(contentHashOf(newest)));
+    if (this.#own !== own) return;
+    this.#own = { ...own, state: waits ? 'waiting' : 'unsent' };
+    if (waits) logger.info({}, 'the rule files lack or change rules that another instance has, so those go on running');
+  }
+
+  #onlyAdds(before: FilesVersion, after: FilesVersion): boolean {
+    if (contentHashOf(before) === contentHashOf(after)) return true;
+    const old = this.#plan(before);
+    const own = this.#plan(after);
+    return old instanceof Error || own instanceof Error || rulesIn(old).isSubsetOf(rulesIn(own));
+  }
+
   async #isOwnDue(): Promise<boolean> {
     const { isAbandoned, logger } = this.#options;
     const { version, state } = this.#own;
     const { newest } = this.#stored;
     if (newest === undefined) return this.#own !== this.#tooLarge;
-    if (state !== 'sent') return state === 'unsent';
+    if (state !== 'sent' && state !== 'waiting') return state === 'unsent';
     const hash = contentHashOf(newest);
     if (hash === contentHashOf(version) || !(await isAbandoned(hash))) return false;
     logger.info({ hash }, 'no running instance has the rule files in force, so they are withdrawn');
@@ -115,7 +140,7 @@ export class SharedFiles {
     const isInForce = newest !== undefined && versionIdOf(newest) === versionIdOf(own.version);
     const outcome = isInForce ? 'written' : await this.#stored.write(this.#named(own.version));
     if (this.#own !== own) return;
-    if (own.state === 'unsent') this.#own = { ...own, state: 'sent' };
+    if (own.state !== 'stand-in') this.#own = { ...own, state: 'sent' };
     if (outcome === 'too-large') {
       this.#tooLarge = this.#own;
       this.#options.logger.warn({}, 'the rule files are too large for the log, so each instance runs its own');
@@ -145,4 +170,20 @@ export class SharedFiles {
       throw error;
     }
   }
+}
+
+function isToSend({ state }: OwnFiles): boolean {
+  return state === 'starting' || state === 'unsent';
+}
+
+/** Returns all that decides the results and alerts of each rule. Only its id tells that of a stream aggregation. */
+function rulesIn({ groups }: RollupRules): ReadonlySet<string> {
+  const all = groups.flatMap(({ id, group, rules }) =>
+    rules.map(({ rule: { record, text, labels, expression, alerting } }) => [
+      [record, expression === undefined ? rulesIdOf(id) : text, labels],
+      [alerting?.labels, alerting?.forMs, alerting?.keepFiringForMs],
+      [group.intervalMs, group.limit, group.perCluster],
+    ]),
+  );
+  return new Set(all.map((rule) => JSON.stringify(rule)));
 }

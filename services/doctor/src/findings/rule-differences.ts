@@ -22,7 +22,7 @@ export function ruleDifferenceFindings(instances: readonly Instance[]): readonly
   const [one, other] = read.map(({ report }) => report.url);
   return [
     warning(
-      'The instances of rollup have different rule files. All run those that were read last, so a restart can change the rules.',
+      'The instances of rollup have different rule files. All run those of one of them, so the rules can change when that one stops.',
       `Give all of them the same files, and reload. Compare those of ${one} and ${other}.`,
     ),
   ];

@@ -1,4 +1,4 @@
-import { abandonedAmong } from '@tandem/admin/status/abandoned';
+import { abandonedAmong, isHeldAmong } from '@tandem/admin/status/abandoned';
 import { type Log, topicName } from '@tandem/log';
 import { readRecordedIds } from '@tandem/rollup';
 import {
@@ -119,6 +119,7 @@ export class FollowedFiles implements Component {
       logger,
       topic: topicName(config.stream.kafka.topic_prefix, 'rule-sets'),
       config: () => this.#own.source.config,
+      isHeld: async (hash: string) => isHeldAmong('rollup', await instances(), hash),
       isAbandoned: abandonedAmong('rollup', instances, () => performance.now()),
     };
     return new SharedFiles(options, versionOf(this.#own), isStandIn);

@@ -42,7 +42,7 @@ test.each([
   ['check rules marked.yml resource.yml mount', 0, '3 rules on the stream'],
   ['check rules two.yml', 0, 'WARNING: two.yml:2:1: the file has multiple YAML documents'],
   ['check config --rollup.rule-files=mount/*,mount,resource.yml,two.yml', 0, 'two.yml:2:1: the file has multiple'],
-  ['check config --rollup.rule-files=empty', 2, /rollup.rule_files: .*empty is a directory/u],
+  ['check config --rollup.rule-files=empty', 0, /rollup.rule_files: no file matches .*empty/u],
   ['check config --web.config-file=web.yml', 2, 'basic_auth_users'],
   ['check config --alerts.config-file=hook.yml', 2, 'mount is a directory'],
   ['check config ca-directory.yaml', 2, /ca_file: .*mount is a directory/u],

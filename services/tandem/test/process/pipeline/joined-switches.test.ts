@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { expect, test } from '@jest/globals';
+import type { Instances } from '@tandem/admin/status/instances';
 import { MemoryLog } from '@tandem/log/memory';
 import { ActiveRules } from '@tandem/rollup';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from '@tandem/rollup/test/pipeline';
@@ -66,7 +67,8 @@ class Installation {
     const own = planRules(config, NO_LOGGER);
     const running = new RunningRules(own, thread, NO_LOGGER);
     const common = { log: new MemoryLog(storage), logger: NO_LOGGER, metrics };
-    const instances = (): Promise<never> => Promise.reject(new Error('all instances have the same files'));
+    // Without reports, the files of each start come into force.
+    const instances = (): Promise<Instances> => Promise.resolve({ instances: [], problem: null, recent: () => [] });
     const files = new FollowedFiles({ ...common, config, instances, running }, own);
     const sets = new RuleSets({
       ...common,

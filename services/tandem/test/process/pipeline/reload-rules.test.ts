@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
@@ -62,6 +62,12 @@ describe('reloaded rule files', () => {
     write('max by (job) (up)');
     expect(await reload()).toEqual({ ok: true, applied: ['rollup.rule_files'], restart: [] });
     expect([texts(), changed.aborted]).toEqual([[['max by (job) (up)']], true]);
+  });
+
+  test.each(['/*.yml', ''])('end with the last file of the folder%s', async (pattern) => {
+    rmSync(path.join(dir.path, 'a.yml'));
+    expect(await reload(`rollup: { rule_files: ["${dir.path}${pattern}"] }`)).toMatchObject({ ok: true });
+    expect(texts()).toEqual([]);
   });
 
   test.each([

@@ -22,16 +22,18 @@ beforeEach(() => {
   running = [];
 });
 
-function filesOf(expr: string, { path = '/etc/a.yml', name = 'team', comment = '' } = {}): FilesVersion {
-  const text = `${JSON.stringify({ groups: [{ name, rules: [{ alert: 'Down', expr }] }] })}\n# ${comment}`;
+/** @param exprs the expression of each rule, with commas between them */
+function filesOf(exprs: string, { path = '/etc/a.yml', name = 'team', comment = '' } = {}): FilesVersion {
+  const rules = exprs.split(',').map((expr) => ({ alert: 'Down', expr }));
+  const text = `${JSON.stringify({ groups: [{ name, rules }] })}\n# ${comment}`;
   const seen = { files: new Map([[path, [path]]]), texts: new Map([[path, text]]) };
   return filesVersionOf({ ...CONFIG, rollup: { ...CONFIG.rollup, rule_files: [path] }, seen }, undefined);
 }
 
 async function start(version: FilesVersion, { isStandIn = false, topic = TOPIC } = {}): Promise<SharedFiles> {
-  const isAbandoned = (hash: string): Promise<boolean> =>
-    Promise.resolve(running.every(({ ownHash }) => ownHash !== hash));
-  const options = { log: new MemoryLog(storage), topic, logger: NO_LOGGER, config: () => CONFIG, isAbandoned };
+  const isHeld = (hash: string): Promise<boolean> => Promise.resolve(running.some(({ ownHash }) => ownHash === hash));
+  const isAbandoned = async (hash: string): Promise<boolean> => !(await isHeld(hash));
+  const options = { log: new MemoryLog(storage), topic, logger: NO_LOGGER, config: () => CONFIG, isHeld, isAbandoned };
   const instance = new SharedFiles(options, version, isStandIn);
   running.push(instance);
   if (topic === TOPIC) await instance.look(signal);
@@ -42,7 +44,10 @@ function groupOf(version: FilesVersion): PlannedGroup | undefined {
   return readRules(withFilesVersion(CONFIG, version), NO_LOGGER).groups[0];
 }
 
-const exprOf = (version: FilesVersion): string | undefined => groupOf(version)?.rules[0]?.rule.text;
+const exprOf = (version: FilesVersion): string | undefined =>
+  groupOf(version)
+    ?.rules.map(({ rule }) => rule.text)
+    .join();
 
 /** Lets each instance look twice, and returns the expression that it then runs. */
 async function settled(): Promise<readonly unknown[]> {
@@ -50,24 +55,47 @@ async function settled(): Promise<readonly unknown[]> {
   return running.map(({ inForce }) => exprOf(inForce));
 }
 
-test('all instances run the files that one has read last, whether at a start or at a reload', async () => {
+test('all instances run the files of a start that only adds rules, and those of any reload', async () => {
   const first = await start(filesOf('a'));
-  await start(filesOf('b'));
-  expect(await settled()).toEqual(['b', 'b']);
+  await start(filesOf('a,b'));
+  expect(await settled()).toEqual(['a,b', 'a,b']);
   expect(first.offer(filesOf('c'))).toBe(true);
   expect(await settled()).toEqual(['c', 'c']);
 });
 
+test.each(['a', 'a,c'])('a start with %s takes no rule away while another instance has it', async (exprs) => {
+  await start(filesOf('a,b'));
+  await start(filesOf(exprs));
+  expect(await settled()).toEqual(['a,b', 'a,b']);
+  running.shift();
+  expect(await settled()).toEqual([exprs]);
+});
+
+test('nor do the reloads that bring it the missing files one by one, while one that removes a rule does', async () => {
+  await start(filesOf('a,b,c'));
+  const second = await start(filesOf('a'));
+  second.offer(filesOf('a,b'));
+  expect(await settled()).toEqual(['a,b,c', 'a,b,c']);
+  second.offer(filesOf('b'));
+  expect(await settled()).toEqual(['b', 'b']);
+});
+
+test('the only instance runs its edited files from its start', async () => {
+  await start(filesOf('a'));
+  running = [];
+  expect(exprOf((await start(filesOf('b'))).inForce)).toBe('b');
+});
+
 test('a reload of files that have not changed takes back no edit of another instance', async () => {
   const first = await start(filesOf('a'));
-  await start(filesOf('b'));
+  await start(filesOf('a,b'));
   expect(first.offer(filesOf('a'))).toBe(false);
-  expect(await settled()).toEqual(['b', 'b']);
+  expect(await settled()).toEqual(['a,b', 'a,b']);
 });
 
 test('files that no running instance has any more are withdrawn', async () => {
   await start(filesOf('a'));
-  await start(filesOf('b'));
+  await start(filesOf('a,b'));
   await settled();
   running.pop();
   expect(await settled()).toEqual(['a']);
@@ -104,7 +132,12 @@ test('files that an instance cannot run leave its rules as they are', async () =
 });
 
 test('an instance that starts finds the last three earlier versions', async () => {
-  for (const expr of ['a', 'b', 'c', 'd', 'b']) await start(filesOf(expr));
+  const first = await start(filesOf('a'));
+  for (const expr of ['b', 'c', 'd', 'b']) {
+    first.offer(filesOf(expr));
+    await settled();
+  }
+  running = [];
   expect((await start(filesOf('e'))).earlier.map(({ value }) => exprOf(value))).toEqual(['c', 'd', 'b']);
 });
 
