@@ -1,8 +1,8 @@
-import { expect, test } from '@jest/globals';
-import { Random, testSeed } from '@tandem/testing';
+import { expect } from '@jest/globals';
+import { Random, testRuns, testSeed } from '@tandem/testing';
 
 import type { BackendSource } from '../harness/stage/backend.ts';
-import { describeOnBothLogs, RUN_TIMEOUT_MS, type Scenario, turnOf } from './run.ts';
+import { describeInTurns, type Scenario } from './run.ts';
 import { expectFailoversAmidRebalances } from './scenarios/failovers.ts';
 import { expectFillsAmidKills, takeTurnsAmidKills } from './scenarios/fills.ts';
 import { expectNoZombies, expectToScaleOut } from './scenarios/membership.ts';
@@ -21,9 +21,7 @@ const SCENARIOS: readonly Scenario[] = [
   ['replicas die in turn while dedup is killed: the step at every seam is 0.5 to 1.5 intervals', expectEvenSeams],
 ];
 
-describeOnBothLogs((source, log) => {
-  test.each(turnOf(log, SCENARIOS))('%s', (_, expectScenario) => expectScenario(source()), 2 * RUN_TIMEOUT_MS);
-});
+describeInTurns(SCENARIOS.slice(0, testRuns(3)));
 
 async function expectEvenSeams(source: BackendSource): Promise<void> {
   const { findings, elections } = await takeTurnsAmidKills(source, new Random(testSeed()));

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, test } from '@jest/globals';
 import type { Log } from '@tandem/log';
 import type { Election } from '@tandem/records';
 import { kafka, Random, redis, testRuns, testSeed, until } from '@tandem/testing';
@@ -186,7 +186,7 @@ export class ChaosRun {
     const dueMs = (await progress.dueMs(EVALUATION_INTERVAL_MS)) - QUERY_OFFSET_MS;
     await until(async () => (await progress.recordedMs()) >= dueMs, {
       what: `the evaluation at ${dueMs} in rollups`,
-      intervalMs: 100,
+      intervalMs: 500,
       detail: () => this.describe(),
     });
   }
@@ -254,27 +254,34 @@ export const RUN_TIMEOUT_MS = 480_000 * rounds();
 
 const describeWith = await requires(kafka, redis);
 
-/** Declares the same tests for the embedded log, and for the shared Kafka and Redis. */
-export function describeOnBothLogs(tests: (source: () => BackendSource, name: BackendSource['name']) => void): void {
-  afterEach(cleanUpOpenRuns);
-
-  describe('separate services on the embedded log', () => {
-    tests(() => EMBEDDED, 'embedded');
-  });
-
-  describeWith('separate services on Kafka and Redis', () => {
-    let source: KafkaAndRedis;
-    beforeAll(async () => {
-      source = await KafkaAndRedis.shared();
-    });
-    afterAll(() => source.stop());
-    tests(() => source, 'kafka');
-  });
-}
-
 export type Scenario = readonly [title: string, play: (source: BackendSource) => Promise<void>];
 
-/** Returns every second scenario, so that each runs on one log. The next seed gives each the other log. */
-export function turnOf(log: BackendSource['name'], scenarios: readonly Scenario[]): Scenario[] {
-  return scenarios.filter((_, at) => (at + testSeed()) % 2 === Number(log === 'embedded'));
+/**
+ * Declares a test for each scenario. They take turns on the embedded log and on the shared Kafka and Redis, and the
+ * next seed gives each the other log.
+ *
+ * @param first the log of the first scenario with the default seed
+ */
+export function describeInTurns(scenarios: readonly Scenario[], first: BackendSource['name'] = 'embedded'): void {
+  const logOf = (at: number): BackendSource['name'] =>
+    (at + testSeed()) % 2 === Number(first === 'embedded') ? 'embedded' : 'kafka';
+  const { embedded, kafka: onKafka } = Object.groupBy(scenarios, (_, at) => logOf(at));
+  afterEach(cleanUpOpenRuns);
+
+  if (embedded !== undefined) {
+    describe('separate services on the embedded log', () => {
+      test.each(embedded)('%s', (_, expectScenario) => expectScenario(EMBEDDED), 2 * RUN_TIMEOUT_MS);
+    });
+  }
+
+  if (onKafka !== undefined) {
+    describeWith('separate services on Kafka and Redis', () => {
+      let source: KafkaAndRedis;
+      beforeAll(async () => {
+        source = await KafkaAndRedis.shared();
+      });
+      afterAll(() => source.stop());
+      test.each(onKafka)('%s', (_, expectScenario) => expectScenario(source), 2 * RUN_TIMEOUT_MS);
+    });
+  }
 }

@@ -14,11 +14,7 @@ const LONGEST = [
   'upgrade/pair',
   'upgrade/replacement',
   'upgrade/stored-eb306fb6',
-  'upgrade/stored-54508533',
-  'upgrade/stored-e9a8ea2f',
-  'upgrade/stored-7b0213ac',
   'topics/deletions',
-  'upgrade/stored-5a7df2f6',
 ];
 
 const SLOWEST_FIRST = [

@@ -1,8 +1,8 @@
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { Random, testSeed } from '@tandem/testing';
 
 import type { BackendSource } from '../../harness/stage/backend.ts';
-import { describeOnBothLogs, RUN_TIMEOUT_MS, type Scenario, turnOf } from '../run.ts';
+import { describeInTurns, type Scenario } from '../run.ts';
 import { killInBacklog, killWhileSealing } from './kills.ts';
 import { expectToOutlastLayouts } from './layouts.ts';
 import { expectedResults, RULES } from './rules.ts';
@@ -25,9 +25,7 @@ const SCENARIOS: readonly Scenario[] = [
   ['long windows outlast `topics grow` and `renew`', expectToOutlastLayouts],
 ];
 
-describeOnBothLogs((source, log) => {
-  test.each(turnOf(log, SCENARIOS))('%s', (_, expectScenario) => expectScenario(source()), 2 * RUN_TIMEOUT_MS);
-});
+describeInTurns(SCENARIOS);
 
 async function expectSameBits(source: BackendSource): Promise<void> {
   const random = new Random(testSeed());

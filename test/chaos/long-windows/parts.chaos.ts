@@ -7,7 +7,7 @@ import { expect, test } from '@jest/globals';
 import { EMBEDDED } from '../../harness/stage/backend.ts';
 import { metric } from '../../harness/stage/tandem-api.ts';
 import { readTopic } from '../../harness/stage/topics.ts';
-import { describeOnBothLogs, RUN_TIMEOUT_MS } from '../run.ts';
+import { describeInTurns, RUN_TIMEOUT_MS } from '../run.ts';
 import { HOUR_MS } from './feed.ts';
 import { Stage } from './stage.ts';
 
@@ -21,21 +21,24 @@ const WIDE = {
   rules: [{ record: 'series', expr: 'count(count_over_time(wide[1d]))' }],
 };
 
-describeOnBothLogs((source) => {
-  test(
-    'a part of several commits is read back whole, and the metrics show it',
-    () =>
-      Stage.run(source(), WIDE, async (stage) => {
-        await stage.feed(WIDE.pastSteps);
-        expect(Object.values(await stage.results())).toEqual(Array(WIDE.pastSteps).fill([WIDE.series.length]));
-        const { url } = stage.pipeline.fleet.first('rollup');
-        expect(await metric(url, 'tandem_rollup_long_window_written_bytes_total')).toBeGreaterThan(6e6);
-        const oldestMs = 1000 * (await metric(url, 'tandem_rollup_long_window_oldest_timestamp_seconds'));
-        expect(oldestMs).toBe(Math.ceil(stage.startMs / (HOUR_MS / 2) - 1) * (HOUR_MS / 2));
-      }),
-    RUN_TIMEOUT_MS,
-  );
-});
+async function expectWholePart(stage: Stage): Promise<void> {
+  await stage.feed(WIDE.pastSteps);
+  expect(Object.values(await stage.results())).toEqual(Array(WIDE.pastSteps).fill([WIDE.series.length]));
+  const { url } = stage.pipeline.fleet.first('rollup');
+  expect(await metric(url, 'tandem_rollup_long_window_written_bytes_total')).toBeGreaterThan(6e6);
+  const oldestMs = 1000 * (await metric(url, 'tandem_rollup_long_window_oldest_timestamp_seconds'));
+  expect(oldestMs).toBe(Math.ceil(stage.startMs / (HOUR_MS / 2) - 1) * (HOUR_MS / 2));
+}
+
+describeInTurns(
+  [
+    [
+      'a part of several commits is read back whole, and the metrics show it',
+      (source) => Stage.run(source, WIDE, expectWholePart),
+    ],
+  ],
+  'kafka',
+);
 
 // Only the embedded log compacts at once, so that a tombstone removes a record.
 test(

@@ -127,7 +127,7 @@ function electedReplica(
         .find((replica) => replica !== '' && isWanted(replica));
     },
     // The wait may include several restarts of the broker, each of which can take a minute on a busy machine.
-    { what: `a replica of ${cluster} elected`, intervalMs: 100, timeoutMs: 300_000, detail: () => run.describe() },
+    { what: `a replica of ${cluster} elected`, intervalMs: 250, timeoutMs: 300_000, detail: () => run.describe() },
   );
 }
 

@@ -56,7 +56,7 @@ function fillAmidKills(
 export function takeTurnsAmidKills(source: BackendSource, random: Random): Promise<FillResult> {
   const play: Script['play'] = async (fleet, scrapers) => {
     scrapers.a.start();
-    await untilElected(fleet.first('dedup').url, CLUSTER, 'a', { intervalMs: 100 });
+    await untilElected(fleet.first('dedup').url, CLUSTER, 'a');
     for (let turn = 0; turn < 3 * rounds(); turn++) {
       const [dying, next] = turn % 2 === 0 ? (['a', 'b'] as const) : (['b', 'a'] as const);
       scrapers[next].start();
@@ -65,7 +65,7 @@ export function takeTurnsAmidKills(source: BackendSource, random: Random): Promi
       await delay(random.between(0, SETTLE_MS));
       await fleet.first('dedup').kill();
       await fleet.startAll();
-      await untilElected(fleet.first('dedup').url, CLUSTER, next, { intervalMs: 100 });
+      await untilElected(fleet.first('dedup').url, CLUSTER, next);
     }
     await delay(SETTLE_MS);
   };
@@ -123,12 +123,12 @@ async function fillAndHandOver(
   { a, b }: Readonly<Record<'a' | 'b', Scraper>>,
 ): Promise<void> {
   a.start();
-  await untilElected(fleet.first('dedup').url, CLUSTER, 'a', { intervalMs: 100 });
+  await untilElected(fleet.first('dedup').url, CLUSTER, 'a');
   b.start();
   await delay(SETTLE_MS);
   a.lose('t1', 't2');
   const end = { isNear: false };
-  const handover = untilElected(fleet.first('dedup').url, CLUSTER, 'b', { intervalMs: 100 }).finally(() => {
+  const handover = untilElected(fleet.first('dedup').url, CLUSTER, 'b').finally(() => {
     end.isNear = true;
   });
   await settleAll([handover, killUntil(fleet, random, end, disturb)]);

@@ -123,7 +123,7 @@ export async function untilShared(instances: readonly Instance[]): Promise<numbe
   };
   await until(isShared, {
     what: `${PARTITIONS} partitions held by ${instances.map(({ name }) => name).join(' and ')}`,
-    intervalMs: 50,
+    intervalMs: 400,
     detail: () => `held: ${held.join(', ')}`,
   });
   return Math.round(performance.now() - beganMs);

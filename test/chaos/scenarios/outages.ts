@@ -99,7 +99,7 @@ async function untilRecorded(run: ChaosRun): Promise<void> {
     const progress = new RollupProgress(log, run.backend.prefix);
     await until(async () => (await progress.recordedMs()) > nowMs, {
       what: 'an evaluation after the fault',
-      intervalMs: 100,
+      intervalMs: 500,
       detail: () => run.describe(),
     });
     run.note('evaluations are recorded');

@@ -81,7 +81,7 @@ export class Cluster {
   /** @param from the number of earlier pages, which do not count */
   async untilTold(name: string, status: string, from = 0): Promise<void> {
     const isTold = (): boolean => this.pages.slice(from).some((page) => page.name === name && page.status === status);
-    await until(isTold, { what: `"${status}" for ${name} from ${this.program}`, intervalMs: 100 });
+    await until(isTold, { what: `"${status}" for ${name} from ${this.program}` });
   }
 
   /** Makes or changes the silence of an alert, and waits until all instances show that. Returns its ID. */
@@ -121,7 +121,7 @@ receivers: [{ name: pager, webhook_configs: [{ url: '${this.#pager.url}' }] }]
   async #untilAll(path: string, what: string, holds: (body: unknown) => boolean): Promise<void> {
     for (const { url } of this.#instances) {
       const isShown = async (): Promise<boolean> => holds(JSON.parse(await call(url, 'GET', path)));
-      await until(isShown, { what: `${this.program} at ${url} ${what}`, intervalMs: 100 });
+      await until(isShown, { what: `${this.program} at ${url} ${what}` });
     }
   }
 }

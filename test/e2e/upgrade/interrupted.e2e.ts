@@ -10,7 +10,7 @@ import { openEmbeddedLog } from '@tandem/log/embedded';
 import { type Installation, migrate, migrateInstallation } from '@tandem/migrate';
 import { NO_LOGGER } from '@tandem/runtime/telemetry';
 import { tandemSchema } from '@tandem/tandem';
-import { Webhook } from '@tandem/testing';
+import { testCases, Webhook } from '@tandem/testing';
 import { withActiveLayout } from '@tandem/topics/setup';
 
 import { readTopic } from '../../harness/stage/topics.ts';
@@ -129,7 +129,7 @@ async function expectSameLog(installation: Installation): Promise<void> {
   }
 }
 
-test.concurrent.each(OLD_COMMITS)(
+test.concurrent.each(testCases(3, OLD_COMMITS.toReversed()))(
   'the migration of %s can be killed at each of its writes, and runs again',
   async (commit) => {
     const site = new Site();

@@ -14,6 +14,7 @@ import {
   redis,
   type TandemPeer,
   TcpBalancer,
+  testCases,
   uniquePrefix,
   until,
   Webhook,
@@ -137,7 +138,7 @@ async function expectUpgrade(site: Site, servers: SiteOptions['servers']): Promi
 }
 
 describeWith(`a pair that sends through the upgrade from ${NEWEST_COMMIT}`, () => {
-  test.concurrent.each(['the embedded log', 'Kafka'])(
+  test.concurrent.each(testCases(1, ['the embedded log', 'Kafka']))(
     'has no gap and no double on %s, nobody is notified again, and the backup leads back',
     async (log) => {
       const site = new Site();

@@ -1,3 +1,3 @@
 import { describeStoredData } from './stored-data.ts';
 
-describeStoredData('3a42f4e');
+describeStoredData('3a42f4e', 'embedded');

@@ -1,3 +1,3 @@
 import { describeStoredData } from './stored-data.ts';
 
-describeStoredData('7b0213ac');
+describeStoredData('7b0213ac', 'embedded');

@@ -1,3 +1,3 @@
 import { describeStoredData } from './stored-data.ts';
 
-describeStoredData('b42d96ef');
+describeStoredData('b42d96ef', 'embedded');

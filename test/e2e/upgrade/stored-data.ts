@@ -30,7 +30,7 @@ import { getJson } from '../../harness/stage/query.ts';
 import { clusterStatus, metric } from '../../harness/stage/tandem-api.ts';
 import { readTopic } from '../../harness/stage/topics.ts';
 import { addedGroup, incompleteUntil } from './changes.ts';
-import { oldSurface, type Recording, unpack } from './fixtures.ts';
+import { type Driver, oldSurface, type Recording, unpack } from './fixtures.ts';
 import { auditOf, HeldWork, recordedGroups, ruleAlerts, THROTTLED } from './held-work.ts';
 import { has, OLD_COMMITS, type OldCommit } from './old-build.ts';
 import { FAULTY_CLUSTERS, OpenWork, scrapesIn, SLOW_EVERY, SUBQUERY_STEPS } from './open-work.ts';
@@ -40,10 +40,10 @@ import { faketime, type PastClock, pastClock } from './past-clock.ts';
 import { CLUSTERS, rollupsIn, Scrapes, WATERMARK_DELAY_MS } from './scrapes.ts';
 import { OPERATED, RULED, Site, untilFlushed } from './site.ts';
 
-const LOGS = [
-  { driver: 'embedded', title: 'a data folder', suite: await requires(faketime) },
-  { driver: 'kafka', title: 'Kafka and Redis data', suite: await requires(faketime, kafkaProcess, redisServer) },
-] as const;
+const LOGS = {
+  embedded: { title: 'a data folder', suite: await requires(faketime) },
+  kafka: { title: 'Kafka and Redis data', suite: await requires(faketime, kafkaProcess, redisServer) },
+} as const;
 
 /** A view and an action of the console, for the routes that take a name. */
 const NAMED: Readonly<Record<string, string>> = { views: 'session', actions: 'steerPair' };
@@ -102,11 +102,8 @@ function containing(entry: Record<string, unknown>): unknown {
 }
 
 /** Each commit has a test file that calls this, so that the commits are tested side by side. */
-export function describeStoredData(commit: OldCommit): void {
-  for (const log of LOGS) describeLog(commit, log);
-}
-
-function describeLog(commit: OldCommit, { driver, title, suite }: (typeof LOGS)[number]): void {
+export function describeStoredData(commit: OldCommit, driver: Driver): void {
+  const { title, suite } = LOGS[driver];
   suite(`today's build on ${title} from ${commit}`, () => {
     // The targets are named for how they treated the old build. All of them accept samples now.
     const store = new Recorder();

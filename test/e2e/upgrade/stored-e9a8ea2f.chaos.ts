@@ -1,5 +1,3 @@
 import { describeStoredData } from './stored-data.ts';
-import { describeStoredPartitions } from './stored-partitions.ts';
 
-describeStoredData('e9a8ea2f');
-describeStoredPartitions('e9a8ea2f');
+describeStoredData('e9a8ea2f', 'embedded');

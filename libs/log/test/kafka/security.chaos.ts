@@ -9,6 +9,7 @@ import {
   type KafkaSecurity,
   type SecuredListener,
   startKafka,
+  testCases,
   unsignedToken,
   until,
   untilPasses,
@@ -70,7 +71,7 @@ function recorder(): { readonly text: () => string; readonly logger: NonNullable
 }
 
 describeWith('a secured listener', () => {
-  describe.each(KAFKA_VERSIONS)('of Kafka %s', (version) => {
+  describe.each(testCases(1, KAFKA_VERSIONS))('of Kafka %s', (version) => {
     let broker: KafkaProcess;
     beforeAll(async () => {
       broker = await startKafka({ version, security: [...SECURITIES, { sasl: 'OAUTHBEARER' }] });

@@ -22,7 +22,7 @@ const START_WHEN_IDLE = [`--reporters=${join(ROOT, 'tools/test/start-when-idle.j
  * If these files share the CPU with other files' servers, their senders and Tandems stall for longer than their timeouts.
  * Holes then stay unfilled, rules go on without late samples, and short alerts end in a catch-up.
  */
-const NEED_THE_CPU = ['test/chaos/installation/installation.chaos.ts'];
+const NEED_THE_CPU = ['test/chaos/installation/installation.chaos.ts', 'test/e2e/upgrade/stored-earlier.release.ts'];
 /** These files have clocks of their own, so they can take whatever CPU is left. */
 const ONLY_COMPUTES = /\/(?:worlds\.chaos|differential\.chaos|error-rates\.release)\.ts$/u;
 

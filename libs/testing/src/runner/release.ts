@@ -33,11 +33,13 @@ const BUILD_STEP: ReleaseCheck = {
 
 /** This step needs the machine to itself. An even seed gives each scenario the other log than `.ci/run`. */
 function chaosStep(seed: number): ReleaseCheck {
-  const files =
-    'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills test/chaos/namespaces kill.chaos grow-embedded paging.release';
+  const files = [
+    'test/chaos/members test/chaos/outages test/chaos/brokers test/chaos/kills test/chaos/namespaces',
+    'kill.chaos grow-embedded parts.chaos security.chaos paging.release upgrade/pair upgrade/interrupted',
+  ].join(' ');
   return {
     title: 'Chaos',
-    command: `TANDEM_SEED=${seed} TANDEM_RUNS=2 npm test -- --lane=chaos --lane=release ${files}`,
+    command: `TANDEM_SEED=${seed} TANDEM_RUNS=2 npm test -- --lane=e2e --lane=chaos --lane=release ${files}`,
   };
 }
 
