@@ -47,3 +47,14 @@ test('nothing of a request is written if one of its records is too large', async
   await expect(writing).rejects.toThrow('a record of 6 bytes is too large for the topic "metrics"');
   expect(written).toEqual(['a']);
 });
+
+test('a series stays in order if a later one of its records is the largest', async () => {
+  const { writer, written } = writerThat(() => undefined);
+  const values = ['8', '9', '10', '11'];
+  await writer.write(
+    {},
+    values.map((value) => recordOf(0, value)),
+    2,
+  );
+  expect(written).toEqual(values);
+});

@@ -52,7 +52,7 @@ export class TopicWriter {
   #trialOf(records: readonly OutgoingRecord[]): OutgoingRecord | undefined {
     const largest = largestOf(records);
     if (largest === undefined || bytesOf(largest) <= this.#provenBytes) return undefined;
-    return records.find(({ key }) => key === largest.key);
+    return records.find((record) => hasSameKey(record, largest));
   }
 
   async #append(records: readonly OutgoingRecord[]): Promise<void> {
@@ -74,4 +74,9 @@ function largestOf(records: readonly OutgoingRecord[]): OutgoingRecord | undefin
   let [largest] = records;
   for (const record of records) if (largest === undefined || bytesOf(record) > bytesOf(largest)) largest = record;
   return largest;
+}
+
+/** A series that occurs several times in a request has a new copy of its key each time. */
+function hasSameKey({ key }: OutgoingRecord, other: OutgoingRecord): boolean {
+  return key === null || other.key === null ? key === other.key : Buffer.compare(key, other.key) === 0;
 }
