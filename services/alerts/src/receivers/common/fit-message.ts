@@ -1,4 +1,4 @@
-import { jsonBodyBytes } from './json-body.ts';
+import { embeddedJsonBytes, jsonBodyBytes } from './json-body.ts';
 import type { CommonConfig, ReceiverType } from './receiver-type.ts';
 import type { Renderer } from './renderer.ts';
 import { type Vendor, VENDORS } from './vendors.ts';
@@ -10,8 +10,9 @@ const MIN_CHARACTERS = 256;
 /** Renders a type's message within the size that its vendor accepts. */
 export function renderFitted(definition: ReceiverType, config: CommonConfig, renderer: Renderer): unknown {
   const message = definition.render(config, renderer);
-  const { maxJsonBytes }: Vendor = VENDORS[definition.type];
-  return maxJsonBytes === undefined ? message : fitMessage(message, maxJsonBytes, renderer.warn);
+  const { maxJsonBytes, embedsJson = false }: Vendor = VENDORS[definition.type];
+  if (maxJsonBytes === undefined) return message;
+  return fitMessage(message, maxJsonBytes, renderer.warn, embedsJson ? embeddedJsonBytes : jsonBodyBytes);
 }
 
 /**
@@ -19,18 +20,23 @@ export function renderFitted(definition: ReceiverType, config: CommonConfig, ren
  * cut. The result is still too large if the value consists of very many short texts, and is the value itself if there
  * is nothing to cut.
  */
-export function fitMessage(message: unknown, maxBytes: number, warn: (message: string) => void): unknown {
-  const bytes = jsonBodyBytes(message);
+export function fitMessage(
+  message: unknown,
+  maxBytes: number,
+  warn: (message: string) => void,
+  bytesOf = jsonBodyBytes,
+): unknown {
+  const bytes = bytesOf(message);
   if (bytes <= maxBytes) return message;
   let fitting = MIN_CHARACTERS;
   let tooLong = maxBytes;
   while (tooLong - fitting > 1) {
     const middle = Math.floor((fitting + tooLong) / 2);
-    if (jsonBodyBytes(cutTexts(message, middle)) <= maxBytes) fitting = middle;
+    if (bytesOf(cutTexts(message, middle)) <= maxBytes) fitting = middle;
     else tooLong = middle;
   }
   const fitted = cutTexts(message, fitting);
-  const fittedBytes = jsonBodyBytes(fitted);
+  const fittedBytes = bytesOf(fitted);
   if (fittedBytes >= bytes) return message;
   warn(`the message was truncated from ${bytes} to ${fittedBytes} bytes`);
   return fitted;

@@ -16,3 +16,8 @@ export function formatMessageJson(value: unknown): string {
 export function jsonBodyBytes(value: unknown): number {
   return Buffer.byteLength(formatMessageJson(value)) + 1;
 }
+
+/** Returns the most that a value's JSON can take as a string inside other JSON, which may be limited to ASCII. */
+export function embeddedJsonBytes(value: unknown): number {
+  return JSON.stringify(formatMessageJson(value).replaceAll(/[^\0-\x7f]/g, String.raw`\uXXXX`)).length;
+}

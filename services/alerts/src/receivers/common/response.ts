@@ -14,6 +14,8 @@ const UNIX_MS = 1e12;
 export interface ResponseRules {
   /** Recognizes a rate limit that is not reported with status 429. */
   readonly isThrottled?: (response: HttpResponse) => boolean;
+  /** Recognizes a refused login, whatever the status, and returns the service's reason. */
+  readonly refusedLogin?: (response: HttpResponse) => string | undefined;
   /** Extracts what to quote from an error response. By default that is the body. */
   readonly errorDetail?: (response: HttpResponse) => string;
 }
@@ -48,6 +50,8 @@ export function refusalOf(
   rules: ResponseRules,
   nowMs: number,
 ): Refusal | undefined {
+  const login = rules.refusedLogin?.(response);
+  if (login !== undefined) return new Refusal('failed', 'authError', { message: `the login was refused: ${login}` });
   const isOk = response.status >= 200 && response.status < 300;
   const problem = isOk ? vendor.body && bodyProblem(response, vendor.body) : statusProblem(response, rules);
   if (problem === undefined) return undefined;

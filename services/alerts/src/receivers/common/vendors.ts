@@ -34,6 +34,8 @@ export interface Vendor {
   readonly bytes?: Readonly<Record<string, number>>;
   /** The limit of the whole message as JSON. Its longest texts are cut to fit. */
   readonly maxJsonBytes?: number;
+  /** Whether the service embeds that JSON as a string in a message of its own, so that its escapes count too. */
+  readonly embedsJson?: boolean;
   /** Whether a message that is refused with 413 is sent again at half its size. People read it, so a part is of use. */
   readonly halvesAfter413?: boolean;
   /** By default 429 and 5xx are retried. With `5xx`, a 429 is retried only if it names a waiting time. */
@@ -47,9 +49,13 @@ export interface Vendor {
   readonly body?: BodyRules;
 }
 
-/** Microsoft documents 28 KB, without saying whether that is decimal. A connector answers 200 even when it throttles. */
+/**
+ * Teams allows 28,672 bytes for its own message around the card, and has counted a request of 24,453 bytes as 28,897. A
+ * workflow answers 202 before that, and a connector answers 200 even when it throttles.
+ */
 const TEAMS = {
-  maxJsonBytes: 28_000,
+  maxJsonBytes: 24_000,
+  embedsJson: true,
   halvesAfter413: true,
   body: {
     name: 'Teams',

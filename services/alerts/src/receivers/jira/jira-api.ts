@@ -1,11 +1,15 @@
+import type { HttpResponse } from '@tandem/runtime/http-client';
+
 import type { Attempt, ReceiverResponse } from '../common/attempt.ts';
 import { endpoint, escapePath } from '../common/endpoint.ts';
 import type { ConfigOf, Delivery } from '../common/receiver-type.ts';
-import { jsonObject, valueAt } from '../common/response.ts';
+import { jsonObject, Refusal, valueAt } from '../common/response.ts';
 import { describeCause, SendError } from '../common/send-error.ts';
 import type { Fields } from './issue.ts';
 
 const HEADERS = { 'content-type': 'application/json', 'accept-language': 'en' };
+/** Jira serves a request whose login it has refused as a visitor's, and says so only in `X-Seraph-LoginReason`. */
+const REFUSED_LOGIN = /AUTHENTICATED_FAILED|AUTHENTICATION_DENIED/u;
 
 export interface ExistingIssue {
   readonly key: string;
@@ -28,12 +32,27 @@ export class JiraApi {
     const key = textAt(first, 'key');
     if (key === '') throw unreadable(response);
     if (second !== undefined) this.#attempt.renderer.warn(`several issues match the group, using ${key}`);
-    return { key, isDone: textAt(first, 'fields', 'status', 'statusCategory', 'key') === 'done' };
+    return { key, isDone: isDone(first) };
   }
 
-  async create(fields: Fields): Promise<Delivery> {
+  /** Returns `undefined` if the issue was deleted, or has moved to another project. */
+  async get(key: string): Promise<ExistingIssue | undefined> {
+    const url = this.#url('issue', key);
+    url.searchParams.set('fields', 'status');
     try {
-      return await this.#request('create the issue', 'POST', this.#url('issue'), { fields });
+      const issue = jsonObject(await this.#request(`read ${key}`, 'GET', url));
+      return textAt(issue, 'key') === key ? { key, isDone: isDone(issue) } : undefined;
+    } catch (error) {
+      if (error instanceof Refusal && error.status === 404) return undefined;
+      throw error;
+    }
+  }
+
+  /** The key is "" if the answer lacks it. */
+  async create(fields: Fields): Promise<Delivery & { readonly key: string }> {
+    try {
+      const response = await this.#request('create the issue', 'POST', this.#url('issue'), { fields });
+      return { answer: response.answer, key: textAt(jsonObject(response), 'key') };
     } catch (error) {
       if (error instanceof SendError || this.#attempt.signal.aborted) throw error;
       // The issue may exist without being searchable yet, so an immediate retry could create a second one.
@@ -71,12 +90,20 @@ export class JiraApi {
 
   async #request(action: string, method: string, url: URL, json?: object): Promise<ReceiverResponse> {
     try {
-      return await this.#attempt.request({ method, url, json, headers: HEADERS, isUrlSecret: false });
+      return await this.#attempt.request({ method, url, json, headers: HEADERS, isUrlSecret: false, refusedLogin });
     } catch (error) {
-      if (!(error instanceof SendError)) throw error;
-      throw new SendError(error.outcome, error.reason, `cannot ${action}: ${error.message}`, error.retryAfterMs);
+      if (error instanceof SendError) error.message = `cannot ${action}: ${error.message}`;
+      throw error;
     }
   }
+}
+
+function refusedLogin({ headers }: HttpResponse): string | undefined {
+  return REFUSED_LOGIN.exec(String(headers['x-seraph-loginreason']))?.[0];
+}
+
+function isDone(issue: unknown): boolean {
+  return textAt(issue, 'fields', 'status', 'statusCategory', 'key') === 'done';
 }
 
 function listIn(response: ReceiverResponse, name: string): readonly unknown[] {

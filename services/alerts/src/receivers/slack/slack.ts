@@ -4,6 +4,8 @@ import { jsonObject, Refusal } from '../common/response.ts';
 import { renderMessage } from './message.ts';
 
 const UPDATE_URL = 'https://slack.com/api/chat.update';
+/** The driver repeats such a request with a shorter message. */
+const TOO_LARGE = 413;
 
 /** The group's first message is stored under Alertmanager's keys, so that threads continue after an import. */
 const TIMESTAMP = 'threadTs';
@@ -24,17 +26,18 @@ export const slack = defineReceiver({
     const channel = receiverData.get(CHANNEL);
     if (ts === undefined || channel === undefined) return post(attempt, url, message);
 
-    // The edit goes first, because a retry can repeat it without harm.
-    let answer = '';
     try {
+      // The edit goes first, because a retry can repeat it without harm.
+      let answer = '';
       if (updates) ({ answer } = await post(attempt, UPDATE_URL, { ...message, channel, ts }));
+      if (replies) ({ answer } = await post(attempt, url, { ...message, channel, thread_ts: ts }));
+      return { answer };
     } catch (error) {
-      // Otherwise deleting the first message would silence its group.
-      if (error instanceof Refusal && error.code === 'message_not_found') return post(attempt, url, message);
+      // Otherwise a first message that is deleted, locked or too old to edit would silence its group.
+      const isFinal = error instanceof Refusal && error.outcome === 'failed' && error.status !== TOO_LARGE;
+      if (isFinal) return post(attempt, url, message);
       throw error;
     }
-    if (replies) ({ answer } = await post(attempt, url, { ...message, channel, thread_ts: ts }));
-    return { answer };
   },
 });
 

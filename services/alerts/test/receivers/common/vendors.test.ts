@@ -97,14 +97,23 @@ describe('a message over its size', () => {
   }
 
   it.each<[TypeName, object, number]>([
-    ['msteams', { webhook_url: url }, 28_000],
-    ['msteamsv2', { webhook_url: url }, 28_000],
+    ['msteams', { webhook_url: url }, 24_000],
+    ['msteamsv2', { webhook_url: url }, 24_000],
     ['mattermost', { webhook_url: url, text: long }, 760_000],
     ['incidentio', { url, alert_source_token: 'token' }, 524_288],
   ])('is cut as a whole for %s', (type, settings, maxBytes) => {
     const { value } = JSON.parse(preview(type, settings)) as { value: unknown };
     expect(JSON.stringify(value)).toContain('ж… (message truncated)');
     expect(jsonBodyBytes(value)).toBeLessThanOrEqual(maxBytes);
+  });
+
+  // A request of 24,453 bytes is known to have counted as 28,897.
+  it.each(['x', '"', '\n', 'ж'])('of %j still fits when Teams has put its card into a message', (unit) => {
+    const settings = { webhook_url: url, text: unit.repeat(30_000) };
+    const { value } = JSON.parse(preview('msteamsv2', settings)) as { value: unknown };
+    const counted = JSON.stringify(JSON.stringify(value).replaceAll('ж', String.raw`\u0436`)).length + 28_897 - 24_453;
+    expect(counted).toBeLessThanOrEqual(28_672);
+    expect(counted).toBeGreaterThan(28_000);
   });
 
   it.each<[TypeName, object, readonly number[]]>([

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { flushedAlert } from '../fixtures.ts';
 import { describeContract, SECRET } from '../suite/describe-contract.ts';
+import { type Answer, jsonReply } from '../suite/fake-service.ts';
 import { rig } from '../suite/rig.ts';
 import { restApi } from './rest-api.ts';
 
@@ -77,5 +78,50 @@ describe('jira', () => {
       outcome: 'failed',
       message: expect.stringContaining('cannot create the issue'),
     });
+  });
+});
+
+describe('the resolution of a Jira issue', () => {
+  const closing = { ...settings, resolve_transition: 'Done', send_resolved: true };
+  const alerts = [flushedAlert({ alertname: 'A' }, { resolved: true })];
+  const issue = (category: string, key = 'PLATFORM-1'): ReturnType<typeof jsonReply> =>
+    jsonReply({ key, fields: { status: { statusCategory: { key: category } } } });
+  const isTransition = ({ method, url }: Parameters<Answer>[0]): boolean =>
+    method === 'POST' && url.endsWith('/transitions');
+
+  it.each(['AUTHENTICATED_FAILED', 'OUT, AUTHENTICATION_DENIED'])(
+    'fails if a search is a visitor’s: %s',
+    async (reason) => {
+      const { send } = await rig('jira', closing, () => ({
+        ...jsonReply({ issues: [] }),
+        headers: { 'x-seraph-loginreason': reason },
+      }));
+      expect(await send({ alerts })).toMatchObject({ outcome: 'failed', reason: 'authError' });
+    },
+  );
+
+  it.each([
+    ['is open', issue('new'), 'sent', true],
+    ['is done', issue('done'), 'sent', false],
+    ['has moved', issue('new', 'OTHER-7'), 'sent', false],
+    ['is gone', jsonReply({}, 404), 'sent', false],
+    ['needs a login', jsonReply({}, 401), 'failed', false],
+  ])('goes by its key if the search lacks an issue that %s', async (_name, reply, outcome, isClosed) => {
+    const { send, service } = await rig('jira', closing, (request, earlier) => {
+      if (request.url.includes('/search')) return jsonReply({ issues: [] });
+      return request.url.includes('/PLATFORM-1?') ? reply : restApi()(request, earlier);
+    });
+    const created = await send();
+    const receiverData = (created.outcome === 'sent' ? created.receiverData : undefined) ?? new Map();
+    expect(await send({ alerts, receiverData })).toMatchObject({ outcome });
+    expect(service.received.some(isTransition)).toBe(isClosed);
+  });
+
+  it('closes an issue whose fields Jira refuses, and reports the refusal', async () => {
+    const { send, service } = await rig('jira', closing, (request, earlier) =>
+      request.method === 'PUT' ? jsonReply({ errors: {} }, 400) : restApi('new')(request, earlier),
+    );
+    expect(await send({ alerts })).toMatchObject({ message: expect.stringContaining('cannot update PLATFORM-1') });
+    expect(service.received.some(isTransition)).toBe(true);
   });
 });

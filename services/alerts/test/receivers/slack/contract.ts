@@ -57,18 +57,31 @@ describe('slack', () => {
     expect(await send()).toEqual({ outcome: 'sent', answer: '200 OK', receiverData });
   });
 
-  it('starts a new message if the first one was deleted', async () => {
-    const { send, service } = await rig('slack', bot, (request, earlier) =>
-      request.url.endsWith('chat.update')
-        ? jsonReply({ ok: false, error: 'message_not_found' })
-        : webApi(request, earlier),
+  const refusing = (member: string, error: string): ReturnType<typeof rig> =>
+    rig('slack', bot, (request, earlier) =>
+      request.body.includes(`"${member}":`) ? jsonReply({ ok: false, error }) : webApi(request, earlier),
     );
+
+  it.each([
+    ['ts', 'message_not_found', 1],
+    ['ts', 'edit_window_closed', 1],
+    ['ts', 'cant_update_message', 1],
+    ['ts', 'channel_not_found', 1],
+    ['thread_ts', 'restricted_action_thread_locked', 2],
+  ])('starts a new message if a request with the first one as its %s gets %s', async (member, error, earlier) => {
+    const { send, service } = await refusing(member, error);
     expect(await send({ receiverData })).toMatchObject({
       outcome: 'sent',
-      receiverData: new Map([...receiverData, ['threadTs', '1700.1']]),
+      receiverData: new Map([...receiverData, ['threadTs', `1700.${earlier}`]]),
     });
-    expect(service.received).toHaveLength(2);
-    expect(service.received[1]?.body).not.toContain('1700.0');
+    expect(service.received).toHaveLength(earlier + 1);
+    expect(service.received.at(-1)?.body).not.toContain('1700.0');
+  });
+
+  it.each(['ratelimited', 'internal_error', 'msg_too_long'])('keeps the first message after %s', async (error) => {
+    const { send, service } = await refusing('ts', error);
+    expect((await send({ receiverData })).outcome).not.toBe('sent');
+    expect(service.received).toHaveLength(1);
   });
 
   it('finishes both the edit and the reply during a reload, and keeps the first id', async () => {
