@@ -69,6 +69,7 @@ export {
   acknowledgementOf,
   acknowledgementSilence,
   hasBegunAnew,
+  keepAcknowledgement,
 } from './silences/acknowledgement.ts';
 export { SilenceTable } from './silences/silence-table.ts';
 export {

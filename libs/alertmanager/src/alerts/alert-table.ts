@@ -19,6 +19,14 @@ export interface AppliedAlert {
   readonly isComplete: boolean;
 }
 
+/** An alert that this instance has received and not yet read back. */
+interface PendingAlert {
+  /** As the post has left it. Records that are read later never change it. */
+  readonly posted: Alert;
+  /** The same, merged with the state in the log. */
+  readonly merged: Alert;
+}
+
 /**
  * Holds the alerts of a cluster. Log records are merged in log order, and alerts that this instance has received but
  * not yet read back are overlaid on the result.
@@ -28,8 +36,8 @@ export class AlertTable {
   readonly #logged = new Map<string, Alert>();
   /** When an instance received the post in each alert's last record, by fingerprint. */
   readonly #postedAtMs = new Map<string, number>();
-  /** Alerts received here and not yet read back, by fingerprint. They are already merged with the state in the log. */
-  readonly #pending = new Map<string, Alert>();
+  /** By fingerprint. */
+  readonly #pending = new Map<string, PendingAlert>();
   /** Indexes of the first labels by which clients have filtered, by label name. */
   readonly #indexes = new Map<string, LabelIndex>();
 
@@ -40,13 +48,15 @@ export class AlertTable {
   }
 
   get(fingerprint: string): Alert | undefined {
-    return this.#pending.get(fingerprint) ?? this.#logged.get(fingerprint);
+    return this.#pending.get(fingerprint)?.merged ?? this.#logged.get(fingerprint);
   }
 
   /** Yields every alert with its fingerprint. */
   *entries(): IterableIterator<readonly [string, Alert]> {
-    for (const [fingerprint, alert] of this.#logged) yield [fingerprint, this.#pending.get(fingerprint) ?? alert];
-    for (const entry of this.#pending) if (!this.#logged.has(entry[0])) yield entry;
+    for (const [fingerprint, alert] of this.#logged)
+      yield [fingerprint, this.#pending.get(fingerprint)?.merged ?? alert];
+    for (const [fingerprint, { merged }] of this.#pending)
+      if (!this.#logged.has(fingerprint)) yield [fingerprint, merged];
   }
 
   /** Yields at least the alerts that satisfy all matchers. The caller must still test each of them. */
@@ -66,27 +76,25 @@ export class AlertTable {
   /**
    * Records an alert that this instance received. `nowMs` is log time.
    *
+   * @param mayBeBehind whether the log may have an end that this table lacks. A post that fires is then always news.
    * @returns the merged alert to append, or `undefined` if nothing changed, as when the second replica of a pair posts
    * it
    */
-  received(fingerprint: string, alert: Alert, nowMs: number): Alert | undefined {
+  received(fingerprint: string, alert: Alert, nowMs: number, mayBeBehind = false): Alert | undefined {
     const existing = this.get(fingerprint);
     const merged = mergeReusingStrings(existing, alert, nowMs);
     // A sender's word on an alert that had only expired is news too, because it ends any doubt.
-    if (
-      existing !== undefined &&
-      isSameState(existing, merged) &&
-      isEndedBySender(existing) === isEndedBySender(merged)
-    )
-      return undefined;
-    this.#pending.set(fingerprint, merged);
+    const isKnown =
+      existing !== undefined && isSameState(existing, merged) && isEndedBySender(existing) === isEndedBySender(merged);
+    if (isKnown && (!mayBeBehind || isEndedBySender(merged))) return undefined;
+    this.#pending.set(fingerprint, { posted: merged, merged });
     this.#reindex(fingerprint, existing, merged);
     return merged;
   }
 
   /** Returns the state that has yet to be read back from the log, if any. */
   pending(fingerprint: string): Alert | undefined {
-    return this.#pending.get(fingerprint);
+    return this.#pending.get(fingerprint)?.posted;
   }
 
   /** Applies a log record. Its append time counts as the time the alert was received. */
@@ -100,7 +108,7 @@ export class AlertTable {
       : mergeAppended(logged, record, appendedAtMs);
     this.#logged.set(fingerprint, alert);
     if (!isOvertaken) this.#postedAtMs.set(fingerprint, record.updatedAtMs);
-    this.#updatePending(fingerprint, alert, appendedAtMs);
+    this.#updatePending(fingerprint, alert, record, appendedAtMs);
     const after = this.get(fingerprint) ?? alert;
     this.#reindex(fingerprint, before, after);
     return { alert: after, isComplete: isSameState(alert, record) };
@@ -139,15 +147,19 @@ export class AlertTable {
     }
   }
 
-  /** A pending alert counts as read back once the log holds the same state, whichever instance wrote it. */
-  #updatePending(fingerprint: string, logged: Alert, appendedAtMs: number): void {
-    const pending = this.#pending.get(fingerprint);
-    if (pending === undefined) return;
-    const ahead = this.#isOvertaken(fingerprint, pending, appendedAtMs)
-      ? mergeOvertaken(logged, pending, appendedAtMs)
-      : mergeAppended(logged, pending, appendedAtMs);
-    if (isSameState(logged, ahead)) this.#pending.delete(fingerprint);
-    else this.#pending.set(fingerprint, ahead);
+  /**
+   * Merges a pending alert with the log in the order of their posts. It counts as read back once the log holds the same
+   * state, whichever instance wrote it. An old record does not show that, because its end may follow in the log.
+   */
+  #updatePending(fingerprint: string, logged: Alert, record: Alert, appendedAtMs: number): void {
+    const posted = this.pending(fingerprint);
+    if (posted === undefined) return;
+    const merged = this.#isOvertaken(fingerprint, posted, appendedAtMs)
+      ? mergeOvertaken(logged, posted, appendedAtMs)
+      : mergeAppended(logged, posted, Math.max(appendedAtMs, posted.updatedAtMs));
+    const isOld = record.updatedAtMs < posted.updatedAtMs - PROMPT_MS;
+    if (isSameState(logged, merged) && !isOld) this.#pending.delete(fingerprint);
+    else this.#pending.set(fingerprint, { posted, merged });
   }
 
   /**

@@ -49,6 +49,17 @@ export function acknowledgementOf(silence: Silence): Acknowledgement | undefined
   return { silence, fingerprint, alertStartsAtMs: Number(start), comment };
 }
 
+/**
+ * Many clients know nothing of annotations, and drop them when they extend a silence. An acknowledgement would then
+ * hold back the alert's end and its recurrence.
+ */
+export function keepAcknowledgement(existing: Silence | undefined, edited: Silence): Silence {
+  const episode = existing?.annotations.get(ANNOTATION);
+  if (episode === undefined || edited.annotations.has(ANNOTATION)) return edited;
+  const kept = { ...edited, annotations: new Map([...edited.annotations, [ANNOTATION, episode]]) };
+  return acknowledgementOf(kept) === undefined ? edited : kept;
+}
+
 /** An alert's start only moves back while it fires, so a later one belongs to a later episode. */
 export function hasBegunAnew(
   { alertStartsAtMs, silence }: Acknowledgement,

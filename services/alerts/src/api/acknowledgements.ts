@@ -29,17 +29,26 @@ const MAX_ALERTS = 1000;
 const DEFAULT_DURATION = '4h';
 const MAX_DURATION_MS = 30 * 86_400_000;
 
+/** A problem may quote its input. */
+const MAX_PROBLEM_LENGTH = 300;
+
+/** The length is checked first, because each wrong item costs an error of its own. */
+function shortList(item: z.ZodString): z.ZodType<string[]> {
+  const isShort = (given: unknown): boolean => !Array.isArray(given) || given.length <= MAX_ALERTS;
+  return z.unknown().refine(isShort, `expected at most ${MAX_ALERTS} items`).pipe(z.array(item)).default([]);
+}
+
 const CHOICE = z.strictObject({
-  fingerprint: z.array(z.string().regex(/^[\da-f]{16}$/u, 'expected 16 hexadecimal digits')).default([]),
-  filter: z.array(z.string()).default([]),
-  group: z.array(z.string()).default([]),
+  fingerprint: shortList(z.string().regex(/^[\da-f]{16}$/u, 'expected 16 hexadecimal digits')),
+  filter: shortList(z.string()),
+  group: shortList(z.string()),
 });
 type Choice = z.infer<typeof CHOICE>;
 
 const TAKING = CHOICE.extend({
   by: z.string().trim().min(1, 'say who takes the alerts').max(300),
   comment: z.string().trim().max(1000).default(''),
-  duration: z.string().default(DEFAULT_DURATION),
+  duration: z.string().max(100).default(DEFAULT_DURATION),
 });
 
 const NOTHING_CHOSEN = 'name the alerts with fingerprint, filter or group';
@@ -120,7 +129,8 @@ function chosenBy(query: URLSearchParams, context: OperationContext): Outcome<re
 function read<Value>(schema: z.ZodType<Value>, given: unknown): Outcome<Value> {
   const parsed = schema.safeParse(given);
   if (parsed.success) return success(parsed.data);
-  return failure(parsed.error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; '));
+  const problems = parsed.error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
+  return failure(problems.length > MAX_PROBLEM_LENGTH ? `${problems.slice(0, MAX_PROBLEM_LENGTH)}…` : problems);
 }
 
 function isEmpty(choice: Choice): boolean {

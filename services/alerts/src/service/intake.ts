@@ -4,6 +4,7 @@ import {
   computeFingerprint,
   type IntakeSettings,
   isResolved,
+  type LabelSet,
   type Outcome,
   type PostedAlert,
 } from '@tandem/alertmanager';
@@ -37,7 +38,7 @@ export interface Intake {
  */
 export function createIntake(
   { settings, metrics }: AlertsOptions,
-  { state, room, writer, clock }: Stores,
+  { state, room, writer, clock, silences, hearing }: Stores,
   running: Running,
 ): Intake {
   const counts = metrics.instruments(INTAKE_METRICS);
@@ -61,7 +62,7 @@ export function createIntake(
   const stalePosts = new StalePosts();
 
   /** Returns false if the alert is dropped. */
-  const receive = (alert: Alert): boolean => {
+  const receive = (alert: Alert, postedLabels: LabelSet): boolean => {
     const nowMs = alert.updatedAtMs;
     const fingerprint = computeFingerprint(alert.labels);
     const known = state.alerts.get(fingerprint);
@@ -78,7 +79,13 @@ export function createIntake(
       return false;
     }
     if (!room.take(fingerprint, alert, 'post')) return false;
-    const changes = state.receive(fingerprint, alert, nowMs);
+    // Otherwise one replica that cannot reach a target would end an acknowledgement with each of its posts.
+    const isOutvoted = state.votes.isOutvoted(fingerprint, alert, postedLabels, known);
+    if (isOutvoted && known !== undefined && silences.table.acknowledgements.of(fingerprint, known, nowMs).length > 0) {
+      counts.dropped.inc({ reason: 'outvoted' });
+      return false;
+    }
+    const changes = state.receive(fingerprint, alert, nowMs, hearing.isDeaf);
     running.dispatcher()?.updateTimers(changes);
     return true;
   };
@@ -93,10 +100,12 @@ export function createIntake(
     const { matcherMode: mode, dropLabels } = settings;
     const intake = { resolveTimeoutMs, mode, dropLabels, dropBeside: running.dropBeside() };
     const outcomes = validate(posted, nowMs, intake);
-    const accepted = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []));
-    counts.invalid.inc({ version: 'v2' }, outcomes.length - accepted.length);
+    counts.invalid.inc({ version: 'v2' }, outcomes.filter(({ ok }) => !ok).length);
     const isFull = posted.length >= FULL_REQUEST;
-    const received = accepted.filter(receive).length;
+    const received = posted.filter(({ labels }, index) => {
+      const outcome = outcomes[index];
+      return outcome?.ok === true && receive(outcome.value, labels);
+    }).length;
     processing.observe((clock.now() - nowMs) / MS);
     if (received > 0) await withTimeout(append(received), isFull ? FULL_ANSWER_MS : ANSWER_MS, () => undefined, clock);
     return outcomes;

@@ -2,6 +2,7 @@ import {
   checkSilence,
   expireSilence,
   isFarAhead,
+  keepAcknowledgement,
   type MatcherMode,
   type RequestedSilence,
   setSilence,
@@ -134,10 +135,8 @@ export class SilenceTopic {
     const nowMs = isReplaced ? clock.now() : versionMs;
     const wanted = { ...requested, startsAtMs: requested.startsAtMs ?? nowMs, matcherSets: checked };
     const expired = isReplaced ? expireSilence(existing, versionMs) : undefined;
-    const change = {
-      ...setSilence(isReplaced ? undefined : existing, wanted, nowMs, newId()),
-      ...(expired && { expired }),
-    };
+    const made = setSilence(isReplaced ? undefined : existing, wanted, nowMs, newId());
+    const change = { ...made, silence: keepAcknowledgement(existing, made.silence), ...(expired && { expired }) };
     return this.#checkLimits(change) ?? this.#commit(change, existing, hasLog);
   }
 

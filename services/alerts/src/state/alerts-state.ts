@@ -17,6 +17,7 @@ import type { DecodedAlertRecord } from './alert-codec.ts';
 import { AlertSenders } from './alert-senders.ts';
 import { AlertnameLimit } from './alertname-limit.ts';
 import { Outbox } from './outbox.ts';
+import { ReplicaVotes } from './replica-votes.ts';
 
 /** The tables that alerts are sorted into under one configuration. */
 export interface Grouping {
@@ -50,6 +51,7 @@ export class AlertsState {
   readonly openings = new GroupOpenings();
   readonly outbox = new Outbox();
   readonly senders = new AlertSenders();
+  readonly votes = new ReplicaVotes();
   readonly limit: AlertnameLimit;
   /** Learns of each alert that has left the table. */
   onForgotten: ((fingerprint: string) => void) | undefined;
@@ -93,12 +95,16 @@ export class AlertsState {
     for (const { id } of before?.values() ?? []) if (grouping.groups.get(id) === undefined) this.groupEnded(id);
   }
 
-  /** Accepts an alert that was posted to this instance. */
-  receive(fingerprint: string, alert: Alert, nowMs: number): readonly TimerChange[] {
+  /**
+   * Accepts an alert that was posted to this instance.
+   *
+   * @param mayBeBehind whether the log may have records that this instance cannot read now
+   */
+  receive(fingerprint: string, alert: Alert, nowMs: number, mayBeBehind = false): readonly TimerChange[] {
     const before = this.alerts.get(fingerprint);
     this.limit.add(fingerprint, alert);
     this.senders.postedHere(fingerprint, alert);
-    const merged = this.alerts.received(fingerprint, alert, nowMs);
+    const merged = this.alerts.received(fingerprint, alert, nowMs, mayBeBehind);
     if (merged === undefined) return [];
     this.outbox.received(fingerprint);
     this.#incompleteAlerts.set(fingerprint, nowMs);
@@ -232,6 +238,7 @@ export class AlertsState {
       this.limit.delete(fingerprint, alert);
       this.onForgotten?.(fingerprint);
       this.senders.forget(fingerprint);
+      this.votes.forget(fingerprint);
       this.#incompleteAlerts.delete(fingerprint);
     } else {
       this.#incompleteAlerts.set(fingerprint, appendedAtMs);

@@ -62,6 +62,31 @@ describe('acknowledgements in the API', () => {
     expect((await call('GET', '/alerts?silenced=false')).body).toMatchObject([{ labels: { alertname: 'Slow' } }]);
   });
 
+  it.each([{}, { annotations: { ticket: '7' } }, { startsAt: '2020-01-01T00:00:00Z' }])(
+    'stay acknowledgements if a client that drops annotations extends them with %j',
+    async (more) => {
+      const [taken] = (await call('POST', PATH, { filter: ['pod="db"'], by: 'Ann' })).body;
+      const silence: object = (await call('GET', `/silence/${taken?.silenceID}`)).body;
+      const endsAt = new Date(world.time.nowMs + 86_400_000).toISOString();
+      await call('POST', '/silences', { ...silence, annotations: undefined, endsAt, ...more });
+      expect((await call('GET', PATH)).body).toMatchObject([{ by: 'Ann', endsAt }]);
+    },
+  );
+
+  const many = (item: unknown): readonly unknown[] => Array.from({ length: 5000 }, () => item);
+  it.each([
+    [{ fingerprint: many('x') }, 'fingerprint: expected at most 1000 items'],
+    [{ filter: many('pod="db"') }, 'filter: expected at most 1000 items'],
+    [{ group: many(1) }, 'group: expected at most 1000 items'],
+    [{ fingerprint: many('x').slice(0, 1000) }, 'fingerprint: 0: expected 16'],
+    [Object.fromEntries(many(1).map((_, index) => [`key${index}`, 1])), 'key0'],
+    [{ filter: ['pod="db"'], duration: 'x'.repeat(5000) }, 'duration: '],
+  ])('refuse a large request in few words (%#)', async (body, error) => {
+    const answer = await call('POST', PATH, { by: 'Ann', ...body });
+    expect(answer).toEqual({ status: 400, body: expect.stringContaining(error) });
+    expect(answer.body.length).toBeLessThan(400);
+  });
+
   it.each([
     [{ by: 'Ann' }, 400, 'name the alerts'],
     [{ by: 'Ann', filter: [' '] }, 400, 'filter: expected a matcher'],

@@ -179,3 +179,63 @@ it('an acknowledged alert pages at the next tick if one request has its end and 
   await story.endAndBegin(13.2, 'db', 1);
   expect(await story.told(18)).toEqual(['db firing', 'db firing']);
 });
+
+describe('an acknowledged alert of a pair', () => {
+  type Marks = (replica: string) => { readonly labels?: Record<string, string>; readonly generatorUrl?: string };
+  const byLabel: Marks = (replica) => ({ labels: { replica } });
+  const byLink: Marks = (replica) => ({ generatorUrl: `http://${replica}:9090/graph?g0.expr=up` });
+  const alike: Marks = () => ({});
+
+  /** Both replicas post every 6 s until `to`, and repeat their end once it has passed. */
+  function pair(marks: Marks, ends: Readonly<Record<string, number>>, to = 100): Story {
+    const story = new Story(['a'], { dropLabels: new Set(['replica']) });
+    for (const [index, [replica, end]] of Object.entries(ends).entries()) {
+      const { labels, generatorUrl = '' } = marks(replica);
+      const alert = { labels: { alertname: 'Full', pod: 'db', ...labels }, generatorUrl, startsAtMs: at(index) };
+      for (let time = 1 + 3 * index; time < to; time += 6) {
+        const endsAtMs = at(time < end ? time + 24 : end);
+        story.world.time.after(time * 1000, () => void story.instances[0]?.post({ ...alert, endsAtMs }));
+      }
+    }
+    return story;
+  }
+
+  it.each([
+    ['label', byLabel],
+    ['link', byLink],
+  ])('fires until both replicas have ended it, if their %s tells them apart', async (_name, marks) => {
+    const story = pair(marks, { one: 20, two: 70 });
+    await story.acknowledge(10);
+    expect(await story.told(69)).toEqual(['db firing']);
+    expect(story.states).toEqual(['active']);
+    expect(await story.told(74)).toEqual(['db firing', 'db resolved']);
+    expect(story.states).toEqual(['expired']);
+  });
+
+  it.each([byLabel, byLink, alike])('is not ended by an end that one replica only repeats (%#)', async (marks) => {
+    const story = pair(marks, { one: 20, two: 70 });
+    await story.acknowledge(29);
+    const told = await story.told(30);
+    expect(await story.told(69)).toEqual(told);
+    expect(story.states).toEqual(['active']);
+    await story.told(74);
+    expect(story.states).toEqual(['expired']);
+  });
+
+  it('ends with the last post of a replica that dies', async () => {
+    const story = pair(byLink, { one: 20, two: 900 }, 30);
+    await story.acknowledge(10);
+    expect(await story.told(60)).toEqual(['db firing', 'db resolved']);
+    expect(story.states).toEqual(['expired']);
+  });
+
+  it('ends at once if it would otherwise fire for hours', async () => {
+    const story = new Story(['a']);
+    const alert = { labels: { alertname: 'Full', pod: 'db' }, startsAtMs: at(0) };
+    void story.instances[0]?.post({ ...alert, generatorUrl: 'http://one/', endsAtMs: at(7200) });
+    await story.acknowledge(10);
+    await story.told(20);
+    void story.instances[0]?.post({ ...alert, generatorUrl: 'http://two/', endsAtMs: at(20) });
+    expect(await story.told(24)).toEqual(['db firing', 'db resolved']);
+  });
+});

@@ -171,15 +171,16 @@ export class Process {
   post(
     ...alerts: readonly {
       readonly labels: Readonly<Record<string, string>>;
+      readonly generatorUrl?: string;
       readonly [time: `${string}AtMs`]: number;
     }[]
   ): Promise<readonly Outcome<Alert>[]> {
     return this.service.backend.putAlerts(
-      alerts.map(({ labels, ...times }) => ({
+      alerts.map(({ labels, generatorUrl = '', ...times }) => ({
         ...times,
         labels: new Map(Object.entries(labels)),
         annotations: new Map(),
-        generatorUrl: '',
+        generatorUrl,
       })),
     );
   }

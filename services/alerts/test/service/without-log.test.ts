@@ -157,3 +157,21 @@ receivers: [{ name: team }]`;
   await world.run(10_000);
   expect(story(world)).toEqual([]);
 });
+
+it('a post that seems to change nothing without the log outlasts the end that a peer took before it', async () => {
+  const { world, log, first } = await started();
+  const peer = world.start({ name: 'b' });
+  const alert = { labels: { alertname: 'X' }, startsAtMs: world.time.nowMs, endsAtMs: world.time.nowMs + 3_600_000 };
+  void first.post(alert);
+  await world.run(3000);
+  log.isAway = true;
+  void peer.post({ ...alert, endsAtMs: world.time.nowMs });
+  await world.run(20_000);
+  void first.post(alert);
+  await world.run(5000);
+  log.isAway = false;
+  await world.run(20_000);
+  for (const { service } of [first, peer])
+    expect([...service.backend.alerts()]).toMatchObject([{ endsAtMs: alert.endsAtMs }]);
+  expect(story(world).at(-1)).toBe('X fires');
+});
