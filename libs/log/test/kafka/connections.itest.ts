@@ -21,6 +21,7 @@ interface Copier {
   /** Appends a record to each partition, and waits until the output equals the input. */
   readonly copies: () => Promise<void>;
   readonly claims: readonly Claim[];
+  readonly group: string;
 }
 
 describeWith('a client of Kafka', () => {
@@ -71,7 +72,7 @@ describeWith('a client of Kafka', () => {
         expect(await values(direct, output, partition)).toEqual(await values(direct, input, partition));
       }
     };
-    return { copies, claims };
+    return { copies, claims, group };
   }
 
   /** Refuses the next logins, and returns a function that counts those that are still to be refused. */
@@ -99,6 +100,34 @@ describeWith('a client of Kafka', () => {
     expect(answered).not.toContain('EndTxn');
     isHoldingBack = false;
     await copying;
+  });
+
+  test('asks for the offsets of a group’s partitions together', async () => {
+    const { copies, claims, group } = await startCopier(await open());
+    await copies();
+    const log = await open();
+    const topic = claims[0]?.topic ?? '';
+    await log.committed(group, topic, 0);
+    const asked: KafkaApi[] = [];
+    proxy.onRequest = ({ api }) => void asked.push(api);
+    const offsets = await Promise.all(claims.map(({ partition }) => log.committed(group, topic, partition)));
+    expect(offsets).toEqual(claims.map(() => 1));
+    expect(asked.filter((api) => api === 'OffsetFetch')).toHaveLength(1);
+  });
+
+  test('does not time a request out while the broker works on the one before it', async () => {
+    const settings = { clientId: 'test', ssl: null, sasl: null, logger: NO_LOGGER };
+    const brokers = new Brokers([], { ...settings, connectTimeoutMs: HOUR_MS, requestTimeoutMs: 1 });
+    brokers.replace(new Map([[1, parseAddress(proxy.brokers[0] ?? '')]]));
+    try {
+      const connection = await brokers.dedicated(1);
+      proxy.silence();
+      const fields = { groupId: 'any', coordinatorType: 0 } as const;
+      const calls = [50, undefined].map((timeoutMs) => connection.call('GroupCoordinator', fields, timeoutMs));
+      await expect(Promise.all(calls)).rejects.toThrow('within 50 ms');
+    } finally {
+      brokers.close();
+    }
   });
 
   describe('whose login is throttled', () => {

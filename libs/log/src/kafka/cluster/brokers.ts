@@ -9,11 +9,15 @@ import { ConnectBackoff } from './connect-backoff.ts';
 /** A request that any broker can answer, and that may be sent to several. */
 export type BrokerQuery<T> = (broker: BrokerConnection) => Promise<T>;
 
+/** Queries that come in bursts have a connection of their own, so that no other one waits behind them. */
+type QueryPurpose = 'control' | 'burst';
+
 /** The time to wait for a broker before also asking the next one. */
 export const HEDGE_DELAY_MS = 300;
 const LEADER_NOT_AVAILABLE = 5;
 /** It is longer than the usual interval of rules, whose results would otherwise wait for a login each time. */
 const MAX_IDLE_MS = 90_000;
+const BURST_IDLE_MS = 3000;
 
 /** Tracks the live brokers, the connections to them, and the order in which to try them. */
 export class Brokers {
@@ -53,11 +57,11 @@ export class Brokers {
   }
 
   /** Gets an answer from any broker. The configured addresses are the last resort. */
-  async askAny<T>(query: BrokerQuery<T>): Promise<T> {
+  async askAny<T>(query: BrokerQuery<T>, purpose?: QueryPurpose): Promise<T> {
     const addresses = new Map(
       [...this.#brokers.values(), ...this.#seeds].map((candidate) => [formatAddress(candidate), candidate]),
     );
-    const [response] = await this.#queryInOrder([...addresses.values()], 1, query);
+    const [response] = await this.#queryInOrder([...addresses.values()], 1, query, purpose);
     return response;
   }
 
@@ -83,7 +87,12 @@ export class Brokers {
   }
 
   /** Brokers with a live connection come first, and the one that failed last comes last. */
-  #queryInOrder<T>(addresses: readonly Address[], needed: number, query: BrokerQuery<T>): Promise<[T, ...T[]]> {
+  #queryInOrder<T>(
+    addresses: readonly Address[],
+    needed: number,
+    query: BrokerQuery<T>,
+    purpose?: QueryPurpose,
+  ): Promise<[T, ...T[]]> {
     const live = new Set(
       [...this.#connections].filter(({ alive }) => alive).map(({ address }) => formatAddress(address)),
     );
@@ -91,15 +100,17 @@ export class Brokers {
       this.#failedAt.get(formatAddress(address)) ?? (live.has(formatAddress(address)) ? -1 : 0);
     const candidates = addresses
       .toSorted((a, b) => rank(a) - rank(b))
-      .map((candidate) => () => this.#query(candidate, query));
+      .map((candidate) => () => this.#query(candidate, query, purpose));
     return hedge(candidates, { needed, delayMs: HEDGE_DELAY_MS });
   }
 
-  async #query<T>(address: Address, query: BrokerQuery<T>): Promise<T> {
+  async #query<T>(address: Address, query: BrokerQuery<T>, purpose: QueryPurpose = 'control'): Promise<T> {
     const demote = (): void => void this.#failedAt.set(formatAddress(address), performance.now());
     const slow = setTimeout(demote, HEDGE_DELAY_MS);
     try {
-      const response = await query(await this.#sharedConnection(address, 'control'));
+      const connection = await this.#sharedConnection(address, purpose);
+      if (purpose === 'burst') this.#maxIdleMs.set(connection, BURST_IDLE_MS);
+      const response = await query(connection);
       this.#failedAt.delete(formatAddress(address));
       return response;
     } catch (error) {

@@ -4,6 +4,7 @@ import type { Address, BrokerConnection, ConnectionSettings } from '../wire/conn
 import { asLogError, BrokerError, expectOk } from '../wire/errors.ts';
 import type { Exchanges } from '../wire/messages.ts';
 import { fetchMetadata, type Leadership, type Metadata } from '../wire/metadata.ts';
+import type { CommittedOffsets, OffsetFetchFields } from '../wire/offset-requests.ts';
 import { hedge, retry } from '../wire/retry.ts';
 import { type BrokerQuery, Brokers, HEDGE_DELAY_MS } from './brokers.ts';
 import { ConnectionPool } from './connection-pool.ts';
@@ -36,6 +37,7 @@ export class Cluster {
    * quota they go one by one, which keeps the waits short for everything else that this client writes.
    */
   readonly outputs = new ConnectionPool((nodeId) => this.dedicated(nodeId), { connections: 4, whileThrottled: 1 });
+  readonly offsetFetches = new Batcher<OffsetFetchFields, CommittedOffsets>();
   readonly #brokers: Brokers;
   readonly #topics = new Map<string, readonly Leadership[]>();
   readonly #pendingLookups = new Map<string, Promise<readonly Leadership[]>>();
@@ -210,7 +212,8 @@ export class Cluster {
     const key = `${kind} ${id}`;
     const cached = this.#coordinators.get(key);
     if (cached !== undefined) return cached;
-    const response = await this.askAny(coordinatorQuery(kind, id));
+    // Every claim has a transactional id of its own, so many of these come at once.
+    const response = await this.#brokers.askAny(coordinatorQuery(kind, id), kind === 'group' ? 'control' : 'burst');
     expectOk(response.errorCode);
     const { nodeId, host, port } = response.coordinator;
     this.#brokers.add(nodeId, { host, port });

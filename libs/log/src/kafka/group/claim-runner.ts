@@ -14,7 +14,7 @@ import { FIRST_BACKOFF_MS, retry } from '../wire/retry.ts';
 import { PositionKeeper, storedPosition } from './kept-position.ts';
 import { offsetMetadata, progressAt, stampIn } from './offset-metadata.ts';
 import type { SessionTimeout } from './session-timeout.ts';
-import { TransactionalProducer } from './transaction.ts';
+import { transactionalIdOf, TransactionalProducer } from './transaction.ts';
 
 /** The dependencies shared by all members of a client. */
 export interface GroupContext {
@@ -137,7 +137,7 @@ export class ClaimRunner {
     const { signal } = this.#revoked;
     try {
       const producer = await TransactionalProducer.open(cluster, {
-        transactionalId: `${request.group}.${topic}.${partition}`,
+        transactionalId: transactionalIdOf(request.group, this.source),
         transactionTimeoutMs,
         timeoutMs,
         guard: () => confirm(this.source),

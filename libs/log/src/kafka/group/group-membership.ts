@@ -7,6 +7,7 @@ import type { JoinRequest, Membership } from '../../log.ts';
 import type { StampedClaim } from '../../group/kept-claim.ts';
 import { rebalance } from '../../group/rebalance.ts';
 import { Tenures } from '../../group/tenures.ts';
+import { Batcher } from '../wire/batcher.ts';
 import { asLogError, BrokerError, isTransient } from '../wire/errors.ts';
 import { FIRST_BACKOFF_MS } from '../wire/retry.ts';
 import { ClaimRunner, type GroupContext } from './claim-runner.ts';
@@ -30,6 +31,8 @@ export class GroupMembership implements Membership {
   readonly #runners = new Map<string, ClaimRunner>();
   /** Revoked handlers that are still running, by partition. The partition's next claim waits for them. */
   readonly #revoking = new Map<string, Promise<void>>();
+  /** Claims that begin together share a heartbeat, because one for each could take longer than the session. */
+  readonly #confirmations = new Batcher<TopicPartition, void>();
   readonly #leaving = new AbortController();
   readonly #stopped = new AbortController();
   readonly #loop: Promise<void>;
@@ -189,7 +192,9 @@ export class GroupMembership implements Membership {
    * fencing, and never fences during a rebalance.
    */
   async #confirm(source: TopicPartition): Promise<void> {
-    if (this.#stable) await this.#heartbeat().catch(expectMember);
+    // A heartbeat must not wait behind a JoinGroup, which may have been sent while the claims gathered.
+    const ask = (): Promise<void> => (this.#stable ? this.#heartbeat() : Promise.resolve());
+    if (this.#stable) await this.#confirmations.ask('', source, ask).catch(expectMember);
     const silentMs = performance.now() - this.#confirmedAt;
     const assigned = this.#runners.has(partitionKey(source));
     if (!assigned || !this.#stable || silentMs > this.#context.session.ms) throw rebalancing();

@@ -8,6 +8,7 @@ import { committedOffset } from '../read/offsets.ts';
 import { BrokerError } from '../wire/errors.ts';
 import { commitLasting, type CommittedOffset, type OffsetFetchFields } from '../wire/offset-requests.ts';
 import { retry } from '../wire/retry.ts';
+import { commitPurpose, transactionalIdOf } from './transaction.ts';
 
 /*
  * Kafka deletes the offsets of a group that has had no member for `offsets.retention.minutes`, and leaves no trace of
@@ -45,6 +46,7 @@ export async function storedPosition(
 export class PositionKeeper {
   readonly #cluster: Cluster;
   readonly #fields: OffsetFetchFields;
+  readonly #purpose: string;
   readonly #logger: Logger;
   #position: CommittedOffset | undefined;
   #kept: CommittedOffset | undefined;
@@ -58,6 +60,7 @@ export class PositionKeeper {
   constructor(cluster: Cluster, fields: OffsetFetchFields, logger: Logger) {
     this.#cluster = cluster;
     this.#fields = keptIn(fields);
+    this.#purpose = commitPurpose(transactionalIdOf(fields.group, fields));
     this.#logger = logger;
   }
 
@@ -102,7 +105,7 @@ export class PositionKeeper {
 
   #commit(position: CommittedOffset): Promise<void> {
     return this.#cluster.withGroupCoordinator(this.#fields.group, async (node) => {
-      await commitLasting(await this.#cluster.connection(node, 'transaction 0'), this.#fields, position, RETENTION_MS);
+      await commitLasting(await this.#cluster.connection(node, this.#purpose), this.#fields, position, RETENTION_MS);
     });
   }
 }

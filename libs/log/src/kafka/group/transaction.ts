@@ -247,7 +247,7 @@ export class TransactionalProducer {
     const fields = { ...this.fields, groupId: group, topics: [{ topic: source.topic, partitions }] };
     await retry({ timeoutMs, signal, shouldRetry: isSafeToRetry }, () =>
       this.#cluster.withGroupCoordinator(group, async (node) => {
-        const coordinator = await this.#cluster.connection(node, purpose(transactionalId));
+        const coordinator = await this.#cluster.connection(node, commitPurpose(transactionalId));
         const { topics } = await coordinator.call('TxnOffsetCommit', fields);
         for (const { errorCode } of topics.flatMap((entry) => entry.partitions)) expectOk(errorCode);
       }),
@@ -300,7 +300,7 @@ async function withCoordinator<T>(
 ): Promise<T> {
   try {
     const node = await cluster.coordinator('transaction', transactionalId);
-    return await request(await cluster.connection(node, purpose(transactionalId)));
+    return await request(await cluster.connection(node, commitPurpose(transactionalId)));
   } catch (error) {
     if (!isType(error, 'CONCURRENT_TRANSACTIONS')) {
       cluster.forgetCoordinator('transaction', transactionalId);
@@ -309,7 +309,12 @@ async function withCoordinator<T>(
   }
 }
 
-function purpose(transactionalId: string): string {
+export function transactionalIdOf(group: string, { topic, partition }: TopicPartition): string {
+  return `${group}.${topic}.${partition}`;
+}
+
+/** Names the connection that a claim's commits take. */
+export function commitPurpose(transactionalId: string): string {
   let sum = 0;
   for (let i = 0; i < transactionalId.length; i++) sum += transactionalId.charCodeAt(i);
   return `transaction ${sum % CONNECTIONS}`;

@@ -2,18 +2,16 @@ import { LogError } from '../../log-error.ts';
 import type { PartitionBounds } from '../../log.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { Batcher } from '../wire/batcher.ts';
-import { expectOk } from '../wire/errors.ts';
 import {
   type CommittedOffset,
-  decodeOffsetFetchResponse,
   EARLIEST,
+  fetchOffsets,
   type FoundOffset,
   type FoundOffsets,
   LATEST,
   listOffsets,
   type ListOffsetsFields,
   type OffsetFetchFields,
-  offsetFetchRequest,
 } from '../wire/offset-requests.ts';
 
 /** Looks up offsets, without retries. It trusts a leader only after the other replicas confirm it. */
@@ -73,11 +71,12 @@ export class Offsets {
  * Fetches a group's committed offset, if any. It fails while a transaction on that offset is open, and does not retry.
  */
 export function committedOffset(cluster: Cluster, fields: OffsetFetchFields): Promise<CommittedOffset | undefined> {
-  return cluster.withGroupCoordinator(fields.group, async (coordinator) => {
-    await cluster.confirmCoordinator(fields.group, coordinator);
-    const connection = await cluster.connection(coordinator, 'control');
-    const response = decodeOffsetFetchResponse(await connection.send(offsetFetchRequest(fields)));
-    expectOk(response.errorCode);
-    return response.offset < 0 ? undefined : response;
+  const { group } = fields;
+  return cluster.withGroupCoordinator(group, async (coordinator) => {
+    const committed = await cluster.offsetFetches.ask(`${coordinator} ${group}`, fields, async (all) => {
+      await cluster.confirmCoordinator(group, coordinator);
+      return fetchOffsets(await cluster.connection(coordinator, 'control'), group, all);
+    });
+    return committed(fields);
   });
 }

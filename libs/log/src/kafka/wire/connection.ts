@@ -107,6 +107,8 @@ export class BrokerConnection {
   /** Requests wait for the same renewal, which keeps them in order. */
   #renewal: Promise<void> | undefined;
   #inFlight = 0;
+  /** Resolves when the latest request is answered or has failed. */
+  #lastSettled: Promise<void> = Promise.resolve();
   #answeredAt = -Infinity;
 
   private constructor(address: Address, settings: ConnectionSettings) {
@@ -227,7 +229,7 @@ export class BrokerConnection {
   async call<Name extends RequestName>(
     name: Name,
     fields: Exchanges[Name]['fields'],
-    timeoutMs: number = this.#settings.requestTimeoutMs,
+    timeoutMs?: number,
   ): Promise<Exchanges[Name]['response']> {
     const definition = protocol.requests[name];
     if (definition === undefined) throw new Error(`kafkajs does not know ${name}`);
@@ -237,7 +239,7 @@ export class BrokerConnection {
 
   async #exchange(
     { request, response: codec }: ReturnType<ReturnType<ReturnType<typeof protocol.lookup>>>,
-    timeoutMs: number,
+    timeoutMs: number | undefined,
   ): Promise<object> {
     const { buffer } = await request.encode();
     const payload = await this.#send({ ...request, body: [buffer] }, timeoutMs);
@@ -247,19 +249,34 @@ export class BrokerConnection {
   }
 
   /** Sends an already encoded request and returns the response body. */
-  async send(request: EncodedRequest, timeoutMs: number = this.#settings.requestTimeoutMs): Promise<Buffer> {
+  async send(request: EncodedRequest, timeoutMs?: number): Promise<Buffer> {
     const { name, version, body } = request;
     const payload = await this.#send({ apiKey: apiKey(name), apiName: name, apiVersion: version, body }, timeoutMs);
     this.#throttle(name, throttleTimeOf(request, payload));
     return payload;
   }
 
-  async #send(frame: Frame, timeoutMs: number): Promise<Buffer> {
+  /**
+   * A broker works on one request of a connection at a time. The default timeout therefore starts when the request
+   * before is answered, or a queue would close a connection that works. A given timeout starts at once.
+   */
+  async #send(frame: Frame, timeoutMs: number | undefined): Promise<Buffer> {
     const askedAt = performance.now();
     this.#inFlight += 1;
     this.#settings.onRequest?.(frame.apiName);
     try {
-      const { payload } = await this.#withTimeout(timeoutMs, frame.apiName, this.#request(frame));
+      const before = this.#lastSettled;
+      const response = this.#request(frame);
+      this.#lastSettled = response.then(
+        () => undefined,
+        () => undefined,
+      );
+      if (timeoutMs === undefined) await Promise.race([before, response]);
+      const { payload } = await this.#withTimeout(
+        timeoutMs ?? this.#settings.requestTimeoutMs,
+        frame.apiName,
+        response,
+      );
       this.#answeredAt = performance.now();
       if (frame.apiName === 'Produce') this.#settings.onWritten?.(this.#name, this.#answeredAt - askedAt);
       return payload;

@@ -1,7 +1,7 @@
 import { partitionKey, type TopicPartition } from '../../assignment.ts';
 import type { BrokerConnection, EncodedRequest } from './connection.ts';
 import { BrokerError, expectOk } from './errors.ts';
-import { ByteReader, compactText, int32, int64, NO_TAGS, skipTags, text } from './primitives.ts';
+import { ByteReader, compactText, int32, int64, NO_TAGS, skipTags, text, uvarint } from './primitives.ts';
 
 export interface ListOffsetsFields {
   readonly topic: string;
@@ -78,52 +78,63 @@ export interface OffsetFetchFields {
 
 /** First version that can wait for open transactions; brokers have it since 2.5. kafkajs stops at 4. */
 const OFFSET_FETCH_VERSION = 7;
-
-/**
- * Encodes an OffsetFetch with `require_stable`. While a transaction on the offset is incomplete, the broker returns an
- * error instead of the previous offset.
- */
-export function offsetFetchRequest({ group, topic, partition }: OffsetFetchFields): EncodedRequest {
-  const body = [
-    // The end of request header version 2.
-    NO_TAGS,
-    compactText(group),
-    Buffer.from([2]),
-    compactText(topic),
-    Buffer.from([2]),
-    int32(partition),
-    NO_TAGS,
-    Buffer.from([1]),
-    NO_TAGS,
-  ];
-  return { name: 'OffsetFetch', version: OFFSET_FETCH_VERSION, isFlexible: true, body };
-}
+const REQUIRE_STABLE = Buffer.from([1]);
 
 export interface CommittedOffset {
   readonly offset: number;
   readonly metadata: string;
 }
 
-/** The offset is -1 if the group has never committed. */
-export function decodeOffsetFetchResponse(payload: Buffer): CommittedOffset & { readonly errorCode: number } {
-  const reader = new ByteReader(payload);
+/** Returns a partition's offset, if the group has committed one. @throws {BrokerError} that partition's error */
+export type CommittedOffsets = (source: TopicPartition) => CommittedOffset | undefined;
+
+/**
+ * Fetches a group's offsets with `require_stable`. While a transaction on an offset is incomplete, the broker returns an
+ * error instead of the previous offset.
+ */
+export async function fetchOffsets(
+  coordinator: Pick<BrokerConnection, 'send'>,
+  group: string,
+  sources: readonly TopicPartition[],
+): Promise<CommittedOffsets> {
+  const reader = new ByteReader(await coordinator.send(offsetFetchRequest(group, sources)));
   skipTags(reader);
-  reader.int32();
-  let result = { errorCode: 0, offset: -1, metadata: '' };
+  reader.int32(); // Throttle time.
+  const answers = new Map<string, CommittedOffset & { readonly errorCode: number }>();
   for (let topics = reader.uvarint() - 1; topics > 0; topics--) {
-    compactBytes(reader);
+    const topic = compactBytes(reader).toString();
     for (let partitions = reader.uvarint() - 1; partitions > 0; partitions--) {
-      reader.int32();
+      const key = partitionKey({ topic, partition: reader.int32() });
       const offset = reader.int64();
-      reader.int32();
-      const metadata = compactBytes(reader).toString();
-      result = { offset, metadata, errorCode: reader.int16() };
+      reader.int32(); // Leader epoch.
+      answers.set(key, { offset, metadata: compactBytes(reader).toString(), errorCode: reader.int16() });
       skipTags(reader);
     }
     skipTags(reader);
   }
-  const errorCode = reader.int16();
-  return errorCode === 0 ? result : { errorCode, offset: -1, metadata: '' };
+  expectOk(reader.int16());
+  return (source) => {
+    const { offset = -1, metadata = '', errorCode = 0 } = answers.get(partitionKey(source)) ?? {};
+    expectOk(errorCode);
+    return offset < 0 ? undefined : { offset, metadata };
+  };
+}
+
+function offsetFetchRequest(group: string, sources: readonly TopicPartition[]): EncodedRequest {
+  const byTopic = Map.groupBy(sources, ({ topic }) => topic);
+  // The first tags end the request's header.
+  const body = [NO_TAGS, compactText(group), uvarint(byTopic.size + 1)];
+  for (const [topic, entries] of byTopic) {
+    const partitions = [...new Set(entries.map(({ partition }) => partition))];
+    body.push(
+      compactText(topic),
+      uvarint(partitions.length + 1),
+      ...partitions.map((partition) => int32(partition)),
+      NO_TAGS,
+    );
+  }
+  body.push(REQUIRE_STABLE, NO_TAGS);
+  return { name: 'OffsetFetch', version: OFFSET_FETCH_VERSION, isFlexible: true, body: [Buffer.concat(body)] };
 }
 
 function compactBytes(reader: ByteReader): Buffer {
