@@ -82,9 +82,23 @@ export async function composeAlertsProcess(
   return assembleProcess(options, async ({ log, health: { readiness }, stopping }) => {
     const lastGood = new LastGood<string>('alerts', alerts.storagePath, alerts.file);
     const host = { ...options, log, lastGood, readiness, isTls: security.tls !== undefined };
-    const { dependencies, service, routes, files, reload, secretFiles, putAlerts, peerProblem } =
-      await createAlertsParts(alerts, host);
+    const {
+      dependencies,
+      service,
+      routes,
+      files,
+      reload: reloadRoutes,
+      secretFiles,
+      putAlerts,
+      peerProblem,
+    } = await createAlertsParts(alerts, host);
     if (configFile?.lastGood.refusal === undefined) configFile?.accept(logger);
+    const checkKeys =
+      configFile && (await import('./alerts-restart-keys.ts')).restartCheck(configFile, logger, options.metrics);
+    const reload: typeof reloadRoutes = () => {
+      checkKeys?.();
+      return reloadRoutes();
+    };
     const context = { log, config: () => config, localRoutes: routes, version, stopping };
     const ofConsole = consoleRoutes(
       { ...context, logger: logger.child({ component: 'console' }), now: Date.now },
@@ -106,7 +120,12 @@ export async function composeAlertsProcess(
       gate: { topics: alertsTopicSettings(config), awaitsTopics: true },
       failOpen: [...dependencies, service],
       drainDeadlineMs: STOP_MS,
-      reloadables: [{ files, reload }],
+      reloadables: [
+        {
+          files: () => [...files(), ...(configFile?.loaded.file === undefined ? [] : [configFile.loaded.file])],
+          reload,
+        },
+      ],
       loadedFiles: [lastGood, { kind: 'tandem', refusal: configFile?.lastGood.refusal, needsRestart: true }],
       pages: {
         troubles: () => Promise.resolve([]),

@@ -139,6 +139,19 @@ describe('a running tandem alerts', () => {
     expect((await fetch(`${peer.url}/-/reload`)).status).toBe(405);
   });
 
+  test('says at a reload which of Tandem’s keys it uses and takes only after a restart', async () => {
+    const folder = tempDir('alerts-keys');
+    folders.push(folder);
+    const file = path.join(folder.path, 'own.yaml');
+    writeFileSync(file, '{}');
+    const peer = await start({ dir: folder.path, flags: [`--tandem.config-file=${file}`] });
+    writeFileSync(file, 'ingest: { default_tenant: shop }\ndedup: { failover_timeout: 2m }');
+    await reload(peer);
+    expect((await (await fetch(`${peer.url}/metrics`)).text()).match(/^tandem_config_awaiting_restart.*/gmu)).toEqual([
+      'tandem_config_awaiting_restart{key="ingest.default_tenant"} 1',
+    ]);
+  });
+
   test.each(['--web.config.file=web.yml', '--tandem.web.config-file=web.yml'])(
     'requires a password for all but the health checks with %s',
     async (flag) => {
