@@ -3,7 +3,7 @@ export { addressOf } from './config/destination.ts';
 export { type TargetConfig } from './config/index.ts';
 export { startTimeMs } from './config/start-from.ts';
 export { type Target, targetSettings } from './config/target.ts';
-export { tenancyOf } from './config/tenants.ts';
+export { tenancyOf, tenantRelabelings } from './config/tenants.ts';
 export { createForward } from './forward.ts';
 export { FORWARD_METRICS } from './metrics.ts';
 export { type BookSending, sendingSchedule } from './queue/rate-limit.ts';

@@ -3,6 +3,7 @@ import type { ReadOnlyLog } from '@tandem/admin/context';
 import { formatSeries, type Matchers } from '@tandem/admin/text/series';
 import { counted, printable, unreadableNote } from '@tandem/admin/text/words';
 import { type LabelsOf, labelsOfTenants } from '@tandem/dedup';
+import type { TargetConfig } from '@tandem/forward';
 import type { Election } from '@tandem/records';
 import { EXIT_CODES } from '@tandem/runtime/lifecycle';
 
@@ -16,6 +17,7 @@ import { findSeriesCluster, isWholeSeries, type SeriesQuery, shardsOfSeries } fr
 import { readSeries, type SeriesRead } from './read-series.ts';
 import { FoundSeries, type SeriesSample } from './samples.ts';
 import { shardElections } from './shard-elections.ts';
+import { storeNotes } from './store-notes.ts';
 import type { Evidence } from './verdict.ts';
 
 export interface ExplainQuery extends SeriesQuery {
@@ -32,11 +34,14 @@ export interface ExplainSettings {
   /** Dedup's consumer group. */
   readonly group: string;
   readonly maxDecodedBytes: number;
+  readonly stores?: readonly TargetConfig[] | undefined;
 }
 
-export function explainSettings(config: PairsConfig): ExplainSettings {
+export function explainSettings(
+  config: PairsConfig & { readonly forward?: { readonly targets: readonly TargetConfig[] } },
+): ExplainSettings {
   const { group, maxDecodedBytes } = dedupSettingsOf(config);
-  return { labelsOf: labelsOfTenants(config.dedup), group, maxDecodedBytes };
+  return { labelsOf: labelsOfTenants(config.dedup), group, maxDecodedBytes, stores: config.forward?.targets };
 }
 
 const MAX_LISTED = 20;
@@ -93,6 +98,7 @@ export async function findExplanation(
     elections: applicable.reported,
   };
   const notes = [
+    ...found.names.flatMap((series) => storeNotes(name.tenant, series, settings.stores ?? [])),
     ...overLimitNote(found.copies.length === 0 ? read.overLimit : 0),
     ...unreadableNote(topics.clusters, state.unreadable),
     ...unreadableNote(topics.elections, elected.unreadable),
