@@ -68,10 +68,14 @@ alerts: { config_file: alertmanager.yml }`;
   const see = (text: string | RegExp): Promise<void> => browser.page.getByText(text).first().waitFor();
   const payloads = (): readonly WebhookDelivery[] => webhook.about('Busy');
 
-  /** Sends a value until something has happened. */
+  /**
+   * Sends a value until something has happened. Only the samples before the first page reach back. After a slow restart,
+   * dedup would sort a backdated low value in before the last high one, and the alert would end twice.
+   */
   async function sendUntil(value: number, what: string, isMet: () => boolean | Promise<boolean>): Promise<void> {
+    const agesMs = payloads().length === 0 ? [20_000, 0] : [0];
     const step = async (): Promise<boolean> => {
-      await writeRequests(tandem.url, ['api'], undefined, value, as('sender'));
+      await writeRequests(tandem.url, ['api'], undefined, { value, credentials: as('sender'), agesMs });
       return isMet();
     };
     await until(step, { what, intervalMs: 500 });

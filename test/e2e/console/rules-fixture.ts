@@ -35,15 +35,21 @@ export function launchWithRules(dir: string, groups: readonly object[] = []): Pr
   return launchTandem({ command: 'up', dir, config });
 }
 
-/** Sends `requests` from two instances of each job. The samples reach back far enough for evaluations to have them. */
+interface Requests {
+  readonly value?: number;
+  readonly credentials?: Readonly<Record<string, string>>;
+  /** The age of each sample. By default they reach back far enough for evaluations to have them. */
+  readonly agesMs?: readonly number[];
+}
+
+/** Sends `requests` from two instances of each job. */
 export async function writeRequests(
   url: string,
   jobs: readonly string[],
   tenant?: string,
-  value = 21,
-  credentials: Readonly<Record<string, string>> = {},
+  { value = 21, credentials = {}, agesMs = [20_000, 0] }: Requests = {},
 ): Promise<void> {
-  const samples = [20_000, 0].map((agoMs) => ({ timestampMs: Date.now() - agoMs, value }));
+  const samples = agesMs.map((agoMs) => ({ timestampMs: Date.now() - agoMs, value }));
   const series = jobs.flatMap((job) =>
     ['one', 'two'].map((instance) => ({
       labels: Object.entries({ __name__: 'requests', instance, job }).map(([name, value]) => ({ name, value })),

@@ -224,7 +224,7 @@ describeWithBrowser('the Rules page', () => {
     const isFiring = async (): Promise<boolean> => {
       // The group would wait for a tenant that has fallen silent.
       for (const tenant of ['anonymous', 'team2']) await writeRequests(tandem.url, ['api'], tenant);
-      await writeRequests(tandem.url, [HOSTILE], 'team3', 0);
+      await writeRequests(tandem.url, [HOSTILE], 'team3', { value: 0 });
       return JSON.stringify(await view(tandem.url, 'rules', { state: 'firing' })).includes('NoRequests');
     };
     await until(isFiring, { what: 'the alert', intervalMs: 500 });
