@@ -6,7 +6,7 @@ import { Random, testSeed } from '@tandem/testing';
 
 import { NO_HANDOVERS, play, type Played, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
-import type { Loop, Pair } from '../play/senders.ts';
+import type { Line, Loop, Pair } from '../play/senders.ts';
 import { background, LASTING } from '../play/shapes.ts';
 
 type Fault = (loops: readonly Loop[], from: number) => Omit<Pair, 'seconds'>;
@@ -153,3 +153,48 @@ test.each([
   const { sent, stored } = await play({ seconds: 120, loops: [...background(), ...loops] });
   expect(kubeletTimes(named(stored, 'up'), 0)).toEqual(kubeletTimes(named(sent.a, 'up'), 0));
 });
+
+describe('series whose own timestamps take long steps', () => {
+  const STEPS = [11, 19, 12, 20, 19, 10, 20, 20, 13];
+
+  /** Returns the time of the last housekeeping of a container. */
+  function readAt(pod: number, at: number): number {
+    let last = -pod;
+    for (let n = pod; last + (STEPS[n % STEPS.length] ?? 0) <= at; n++) last += STEPS[n % STEPS.length] ?? 0;
+    return last;
+  }
+
+  function kubelet(isDown: (replica: string, at: number) => boolean): Loop {
+    const linesAt = (at: number): readonly Line[] =>
+      STEPS.map((_, pod) => ['cpu_seconds_total', { pod: `${pod}` }, 1000 + readAt(pod, at), readAt(pod, at)]);
+    return {
+      labels: { job: 'kubelet', instance: 'node' },
+      every: 15,
+      phases: { a: 3, b: 9.5 },
+      shows: (replica, at) => (isDown(replica, at) ? 'down' : linesAt(at)),
+    };
+  }
+
+  test.each<readonly [string, Loop, NonNullable<Pair['stops']>]>([
+    ['restarts', kubelet(() => false), { a: [197, 222] }],
+    ['restarts slowly', kubelet(() => false), { a: [184, 212] }],
+    ['cannot reach the target', kubelet((replica, at) => replica === 'a' && at > 190 && at < 280), {}],
+  ])('have no wider gap than a replica leaves if the elected one %s', async (_, loop, stops) => {
+    const { sent, stored } = await play({ seconds: 360, loops: [...background(), loop], stops }, 2, NO_HANDOVERS);
+    const widestOf = (samples: readonly Stored[]): number => widestGap(named(samples, 'cpu_seconds_total'));
+    expect(widestOf(stored)).toBeLessThanOrEqual(widestOf(sent.b) + 7.5);
+  });
+});
+
+test.each([200, 203, 206, 209, 212, 215])(
+  'a rule that records the top three never has four series if the elected replica dies at %i s',
+  async (diesAt) => {
+    // The third place goes to another pod at every evaluation, and to a different one on each replica.
+    const shows: Loop['shows'] = (replica, at) =>
+      ['first', 'second', `${replica}-${Math.floor(at / 3) % 7}`].map((pod) => ['pod:queue:top3', { pod }, 1]);
+    const loops = [...background(), { every: 3, phases: { a: 2.2, b: 1.8 }, hasUp: false, shows }];
+    const { stored } = await play({ seconds: 330, loops, stops: { a: [diesAt, Infinity] } }, 2);
+    const top = named(stored, 'pod:queue:top3');
+    expect(secondsBetween(190, 320).filter((at) => instant(top, at, 'afterwards').length !== 3)).toEqual([]);
+  },
+);

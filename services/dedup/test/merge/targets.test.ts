@@ -162,7 +162,7 @@ describe.each([1, 7])('with %i instances in turn', (takeovers) => {
         target('b', 'old', 10, 296),
         target('b', 'new', 302, 450),
       );
-      expect(valuesOf(output.get('cores@old')).at(-1)).toBe(265);
+      expect(valuesOf(output.get('cores@old')).at(-1)).toBeLessThan(244);
     },
   );
 

@@ -86,14 +86,21 @@ describe('a job that the elected replica renames in a short restart', () => {
   test.each([
     ['node', 'machines'],
     ['old', 'new'],
-  ])("does not get the standby's samples as %s once that has followed to %s", async (from, to) => {
-    const old = (await renamed(from, to)).filter(({ labels, value }) => labels['job'] === from && value !== 'stale');
-    expect(old.map(({ at }) => at).filter((at) => at > 330)).toEqual([]);
+  ])("does not get the standby's samples as %s once it has come back as %s", async (from, to) => {
+    const stored = await renamed(from, to);
+    const returnedAt = named(stored, 'up').find(({ labels }) => labels['job'] === to)?.arrivedAt ?? 0;
+    const old = stored.filter(({ labels, value }) => labels['job'] === from && value !== 'stale');
+    expect(old.filter(({ arrivedAt }) => arrivedAt > returnedAt)).toEqual([]);
   });
 
   test('ends under its old name if the standby has filled only the `up` of a target', async () => {
-    // A target stays open for an interval and six seconds after the return, and its marker comes an interval later.
-    expect(excess(await renamed('node', 'machines'), 'memory', 3, 700).length).toBeLessThanOrEqual(36);
+    // The old name ends an interval after its last scrape, as it does in a Prometheus that reloads.
+    expect(excess(await renamed('node', 'machines'), 'memory', 3, 700).length).toBeLessThanOrEqual(15);
+  });
+
+  test('leaves no gap in the jobs that keep their names', async () => {
+    const kept = named(await renamed('node', 'machines'), 'background_total');
+    expect(widestGap(kept)).toBeLessThanOrEqual(22.5);
   });
 });
 

@@ -12,6 +12,8 @@ export class Arrivals {
   #lastUpMs = -Infinity;
   #lastMs = -Infinity;
   readonly #byKey = new Map<number, number>();
+  /** The elected replica's newest record with an `up` that no replica had sent before. */
+  newTargetMs = -Infinity;
   /** The newest record of each standby, and the newest of any that was no backlog. */
   readonly #standbys = new Map<string, number>();
   #standbyMs = -Infinity;
@@ -45,7 +47,10 @@ export class Arrivals {
     if (replica === this.elected) {
       this.#lastMs = arrivedMs;
       if (upMs !== -Infinity) this.#lastUpMs = arrivedMs;
-      record.forEachTarget((key) => this.#byKey.set(key, arrivedMs));
+      record.forEachTarget((key) => {
+        if (isUpKey(key) && !this.#byKey.has(key) && !this.#standbyUps.has(key)) this.newTargetMs = arrivedMs;
+        this.#byKey.set(key, arrivedMs);
+      });
       return;
     }
     this.#standbys.set(replica, arrivedMs);

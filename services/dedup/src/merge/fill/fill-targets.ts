@@ -1,13 +1,13 @@
 // Adds a standby's samples to some open targets: it finds their records, reads them, picks and emits.
 import { inTurn } from '@tandem/runtime/time';
 
-import { type OutputOptions, type Position, writeEarlier } from '../../output/deduped-output.ts';
+import { type Position, writeEarlier } from '../../output/deduped-output.ts';
 import { turnsOf } from '../../output/turns.ts';
 import { agreeingSeries } from './compare.ts';
 import { pickSamples } from './gate.ts';
 import type { OutputView } from './output-view.ts';
-import { readOffers, type Standby, type WantedTarget } from './read-offers.ts';
-import type { RecentRecords, Run } from './recent-records.ts';
+import { type OfferContext, readOffers, type Standby, type WantedTarget } from './read-offers.ts';
+import type { Run } from './recent-records.ts';
 import type { Rule } from './rules.ts';
 
 /** A target of which more samples would have to be in memory at once stays plain. They take about 150 bytes each. */
@@ -22,11 +22,7 @@ export interface OpenTarget {
   readonly sinceMs: number;
 }
 
-export interface FillContext {
-  readonly options: OutputOptions;
-  readonly view: OutputView;
-  readonly recent: RecentRecords;
-  readonly standby: Standby;
+export interface FillContext extends OfferContext {
   readonly epoch: number;
   readonly position: Position;
 }
@@ -80,7 +76,7 @@ function dueTargets({ view, recent, standby }: FillContext, open: readonly OpenT
   return known.flatMap(({ key, rule, rows }) => {
     const runs = runsByKey.get(key)?.filter(({ record }) => record.arrivedMs <= standby.untilMs) ?? [];
     const isRunning = rows.some((row) => !table.hasEnded(row));
-    return runs.some(({ hasOnlyMarkers }) => isRunning || !hasOnlyMarkers) ? { key, rule, rows, runs } : [];
+    return runs.some(({ content }) => isRunning || content !== 'markers') ? { key, rule, rows, runs } : [];
   });
 }
 
@@ -111,7 +107,7 @@ function withEarlierScrapes({ view, recent, standby }: FillContext, due: readonl
     if (all === undefined) return target;
     const ofOthers = rows.filter((row) => view.replicaOf(row) !== standby.replica);
     const untilMs = least(ofOthers, (row) => view.valueMs(row) - (view.intervalMs(row, key) || 0) / 4);
-    const isEarlier = ({ newestMs, hasOnlyMarkers }: Run): boolean => newestMs <= untilMs && !hasOnlyMarkers;
+    const isEarlier = ({ newestMs, content }: Run): boolean => newestMs <= untilMs && content !== 'markers';
     const earlierMs = -least(all.filter(isEarlier), ({ newestMs }) => -newestMs);
     // The parts of a scrape with timestamps of its own differ in their newest one.
     const sinceMs = earlierMs - (view.upIntervalMs(key) || 0) / 2;
@@ -125,8 +121,8 @@ function least<Item>(items: readonly Item[], timeOf: (item: Item) => number): nu
 
 /** Returns the keys of the targets that got samples. */
 async function fillBatch(context: FillContext, batch: readonly DueTarget[]): Promise<readonly number[]> {
-  const { options, view, standby, epoch, position } = context;
-  const { targets, entries } = await readOffers(options, view, standby, batch);
+  const { options, epoch, position } = context;
+  const { targets, entries } = await readOffers(context, batch);
   const picks = batch.flatMap(({ key, rule }, at) => {
     const target = targets[at];
     if (target === undefined) return [];

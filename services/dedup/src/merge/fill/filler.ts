@@ -31,6 +31,9 @@ export interface FillerOptions extends OutputOptions {
 /** The oldest timestamp that has yet to be looked at, by the key of the target. */
 type Pending = Map<number, number>;
 
+/** A target is confirmed if the elected replica has it in the record that is about to pass. */
+type Standing = 'confirmed' | 'unconfirmed';
+
 /**
  * Adds to what the tracker passes on (SPEC.md, "Rules"). It lists the headers of all records, and reads a standby's
  * bodies only for targets that a rule has opened. All that it keeps follows from those headers and from the output, so a
@@ -47,7 +50,7 @@ export class Filler {
   /** Targets of which a standby has more, and those of which the elected replica has from its time as a standby. */
   readonly #ofStandby: Pending = new Map();
   readonly #ofElected: Pending = new Map();
-  /** Targets with series that another replica has supplied, and how far the elected one must scrape to orphan some. */
+  /** Targets that may have foreign series, and how far the elected one must scrape to orphan some. */
   readonly #foreign = new Map<number, number>();
   #arrivedSamples = 0;
 
@@ -101,9 +104,10 @@ export class Filler {
   /** Fills the targets of a record of the elected replica before that passes. Returns a promise only if some are open. */
   beforeElected({ keys }: TargetRuns, position: Position): Promise<void> | undefined {
     this.#noticeSilence(position);
+    if (this.#mayHaveRenamed(position.nowMs)) this.#reopenAwaited(keys, position.nowMs);
     if (this.#ofStandby.size + this.#ofElected.size === 0) return undefined;
     const pending = keys.flatMap(keysOfScrape).filter((key) => this.#ofStandby.has(key) || this.#ofElected.has(key));
-    return pending.length === 0 ? undefined : this.#fill(pending, position).then(() => undefined);
+    return pending.length === 0 ? undefined : this.#fill(pending, position, 'confirmed').then(() => undefined);
   }
 
   gateFor(entry: ReplicaRecord, runs: TargetRuns): ReturnGate {
@@ -126,7 +130,8 @@ export class Filler {
       if (mayBeOvertaken) widen(this.#ofElected, key, sinceMs);
       // An `up` of the elected replica may open the series of its target.
       const opened = isElected ? scrapedKeyOf(key) : key;
-      if (this.#ruleOf(opened, view, position.nowMs) !== undefined) widen(this.#ofStandby, opened, sinceMs);
+      if (this.#ruleOf(opened, view, position.nowMs, 'unconfirmed') !== undefined)
+        widen(this.#ofStandby, opened, sinceMs);
     });
   }
 
@@ -174,6 +179,7 @@ export class Filler {
 
   #noticeReturn(position: Position): void {
     this.#state.returnedAtMs = position.nowMs;
+    for (const key of this.#view().targets.all.keys()) this.#foreign.set(key, -Infinity);
     this.#options.store(this.#state.stream.id, position);
   }
 
@@ -182,13 +188,34 @@ export class Filler {
     return leftAtMs !== -Infinity && nowMs <= electedAtMs + OVERTAKEN_MS;
   }
 
-  /** Returns the rule by which a standby adds to a target, if that is open. */
-  #ruleOf(key: number, view: OutputView, nowMs: number): Rule | undefined {
-    const state = this.#state;
-    if (this.#isSilent || nowMs < state.returnedAtMs + LONGEST_INTERVAL_MS) {
-      const target = { arrivedMs: this.#arrivals.of(key), intervalMs: view.upIntervalMs(key) || SLOWEST_SCRAPE_MS };
-      if (isOpenInSilence(state, target, nowMs)) return SILENCE;
-    }
+  /** Checks whether the elected replica has come back from a silence with a target that no replica had before. */
+  #mayHaveRenamed(nowMs: number): boolean {
+    return this.#wasSilentLately(nowMs) && this.#arrivals.newTargetMs >= this.#state.silentAtMs;
+  }
+
+  #wasSilentLately(nowMs: number): boolean {
+    return this.#isSilent || nowMs < this.#state.returnedAtMs + LONGEST_INTERVAL_MS;
+  }
+
+  /** Checks whether the elected replica has yet to send a target after its silence. */
+  #isAwaited(key: number, view: OutputView, nowMs: number): boolean {
+    if (!this.#wasSilentLately(nowMs)) return false;
+    const target = { arrivedMs: this.#arrivals.of(key), intervalMs: view.upIntervalMs(key) || SLOWEST_SCRAPE_MS };
+    return isOpenInSilence(this.#state, target, nowMs);
+  }
+
+  #reopenAwaited(keys: readonly number[], nowMs: number): void {
+    const view = this.#view();
+    for (const key of keys.flatMap(keysOfScrape))
+      if (this.#isAwaited(key, view, nowMs)) this.#ofStandby.set(key, -Infinity);
+  }
+
+  /**
+   * Returns the rule by which a standby adds to a target, if that is open. After a possible rename, the standby would
+   * continue the old name beside the new one, so only a confirmed target is filled.
+   */
+  #ruleOf(key: number, view: OutputView, nowMs: number, standing: Standing): Rule | undefined {
+    if (this.#isAwaited(key, view, nowMs) && (standing === 'confirmed' || !this.#mayHaveRenamed(nowMs))) return SILENCE;
     const health = view.healthOf(key, this.#arrivals.elected);
     if (health.kind === 'failing' && key === scrapedKeyOf(key)) return failure(health.failedMs);
     return this.#foreign.has(key) ? end(health.kind === 'removed') : undefined;
@@ -203,16 +230,16 @@ export class Filler {
       keys.push(key);
       searched += targets.rowsOf(key).length;
       if (searched < SEARCH_SERIES) continue;
-      read += await this.#fill(keys, position);
+      read += await this.#fill(keys, position, 'unconfirmed');
       if (read >= maxSeries) return;
       keys = [];
       searched = 0;
     }
-    await this.#fill(keys, position);
+    await this.#fill(keys, position, 'unconfirmed');
   }
 
   /** Fills those of some targets that are pending. Returns the number of series that it had to read. */
-  async #fill(keys: readonly number[], position: Position): Promise<number> {
+  async #fill(keys: readonly number[], position: Position, standing: Standing): Promise<number> {
     const { elected } = this.#arrivals;
     const view = this.#view();
     const afterElection = this.#isNewlyElected(position.nowMs)
@@ -220,7 +247,7 @@ export class Filler {
       : undefined;
     const ofElected = take(this.#ofElected, keys, () => afterElection);
     const series = await this.#fillFrom(elected, ofElected, position);
-    const ofStandby = take(this.#ofStandby, keys, (key) => this.#ruleOf(key, view, position.nowMs)).filter(
+    const ofStandby = take(this.#ofStandby, keys, (key) => this.#ruleOf(key, view, position.nowMs, standing)).filter(
       ({ key, rule }) => rule.reason !== 'end' || this.#orphanFromMs(key, view) !== Infinity,
     );
     return series + (await this.#fillFrom(this.#arrivals.standby, ofStandby, position));
@@ -253,7 +280,7 @@ export class Filler {
 
   /** Returns how far the elected replica must have scraped for the first orphan of a target. */
   #orphanFromMs(key: number, view: OutputView): number {
-    const rows = foreignRows(view, key, this.#arrivals.elected);
+    const rows = foreignRows(view, key, this.#arrivals.elected, this.#state.silentAtMs);
     return rows.reduce((leastMs, row) => Math.min(leastMs, this.#orphanFromOf(row)), Infinity);
   }
 
@@ -277,7 +304,7 @@ export class Filler {
       if (orphans.length >= maxSeries) break;
       if (fromMs > scrapedMs || this.#ofElected.has(key) || this.#ofStandby.has(key)) continue;
       let nextMs = Infinity;
-      for (const row of foreignRows(view, key, elected.replica)) {
+      for (const row of foreignRows(view, key, elected.replica, this.#state.silentAtMs)) {
         const rowFromMs = this.#orphanFromOf(row);
         if (rowFromMs <= scrapedMs) orphans.push(row);
         else nextMs = Math.min(nextMs, rowFromMs);

@@ -27,7 +27,7 @@ const SAME_SCRAPE_MS = 200;
 
 /** What the series of a target know of each other. */
 interface Scrapes {
-  readonly isUp: boolean;
+  readonly target: OfferedTarget;
   /** The timestamps at which the standby has any value. */
   readonly succeeded: ReadonlySet<number>;
   /** Series may begin from this timestamp on. */
@@ -48,7 +48,7 @@ export function pickSamples(
   for (const { samples } of target.series) {
     for (const { timestampMs, isStale } of samples) if (!isStale) succeeded.add(timestampMs);
   }
-  const alone: Scrapes = { isUp: target.isUp, succeeded, beginMs: Infinity };
+  const alone: Scrapes = { target, succeeded, beginMs: Infinity };
   const picked = series.map((one) => pickOfSeries(one, rule, alone));
   // Until an election, a new series would stand beside the one that it replaces, because nothing ends that.
   if (target.isIncomplete && rule.reason !== 'election') return picked;
@@ -80,7 +80,8 @@ function pickOfSeries(series: OfferedSeries, rule: Rule, scrapes: Scrapes): read
       isStale,
       intervalMs,
       last,
-      isUp: scrapes.isUp,
+      isUp: scrapes.target.isUp,
+      scrapesMs: () => scrapes.target.scrapesMs(),
       hasCompany: timestampMs >= scrapes.beginMs,
       hasSucceeded: !isStale || scrapes.succeeded.values().some((ms) => Math.abs(ms - timestampMs) < SAME_SCRAPE_MS),
       isOutlived: timestampMs < lastValueMs,

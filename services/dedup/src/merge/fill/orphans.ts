@@ -1,4 +1,4 @@
-// Ends the series that the elected replica does not continue after another replica has supplied them.
+// Ends the series that the elected replica does not continue after a change of replica, or after its own restart.
 import { fetchEntries } from '../../input/fetch-records.ts';
 import { type OutputOptions, type Position, writeMarkers } from '../../output/deduped-output.ts';
 import type { SupplyingReplica } from '../../output/sources.ts';
@@ -13,15 +13,25 @@ export interface ForeignRow extends ForeignSeries {
   readonly replica: string;
 }
 
-/** Lists the running series of a target whose newest sample is not the elected replica's. */
-export function foreignRows(view: OutputView, key: number, elected: string): readonly ForeignRow[] {
+/**
+ * Lists the running series of a target that the elected replica may not know, and so would never end.
+ *
+ * @param silentAtMs the log time at which it last fell silent, which a restart is the usual cause of
+ */
+export function foreignRows(view: OutputView, key: number, elected: string, silentAtMs: number): readonly ForeignRow[] {
   const { table } = view;
-  return view.targets.rowsOf(key).flatMap((row) => {
+  const rows = view.targets.rowsOf(key);
+  let slowestMs: number | undefined;
+  // A series with a single sample and no `up`, such as a new result of `topk`, has the interval of those beside it.
+  const ofTargetMs = (): number =>
+    (slowestMs ??= rows.reduce((mostMs, row) => Math.max(mostMs, table.intervalMs(row) || 0), 0)) || NaN;
+  return rows.flatMap((row) => {
     const replica = view.replicaOf(row) ?? elected;
-    if (replica === elected || table.hasEnded(row)) return [];
+    const isOfElected = replica === elected;
+    if (table.hasEnded(row) || (isOfElected && table.seenMs(row) >= silentAtMs)) return [];
     const isIrregular = table.steadySteps(row) === 0 && !Number.isNaN(table.intervalMs(row));
-    const intervalMs = isIrregular ? NaN : view.intervalMs(row, key);
-    return { row, key, replica, lastMs: table.lastMs(row), arrivedMs: table.seenMs(row), intervalMs };
+    const intervalMs = isIrregular ? NaN : view.intervalMs(row, key) || ofTargetMs();
+    return { row, key, replica, isOfElected, lastMs: table.lastMs(row), arrivedMs: table.seenMs(row), intervalMs };
   });
 }
 

@@ -1,5 +1,5 @@
 // Reads from the log what a standby has of some targets.
-import { isUpKey } from '@tandem/remote-write';
+import { isUpKey, upKeyOf } from '@tandem/remote-write';
 import { entryOf } from '@tandem/runtime/maps';
 import { inTurn } from '@tandem/runtime/time';
 
@@ -10,7 +10,7 @@ import { bodyOf, type OutputOptions } from '../../output/deduped-output.ts';
 import type { ReplicaRecord } from '../../replica-record.ts';
 import type { OfferedSample, OfferedSeries, OfferedTarget } from './offered.ts';
 import type { OutputView } from './output-view.ts';
-import type { ListedRecord, Run } from './recent-records.ts';
+import type { ListedRecord, RecentRecords, Run } from './recent-records.ts';
 
 /** The runs of a target that are to be read, and its series in the output. */
 export interface WantedTarget {
@@ -29,6 +29,13 @@ export interface Standby {
   waitingMs(high: number, low: number): number;
 }
 
+export interface OfferContext {
+  readonly options: OutputOptions;
+  readonly view: OutputView;
+  readonly recent: RecentRecords;
+  readonly standby: Standby;
+}
+
 export interface Offers {
   /** In the order in which they were wanted. */
   readonly targets: readonly OfferedTarget[];
@@ -44,12 +51,8 @@ interface OpenSeries extends OfferedSeries {
 /** The series of a target by their rows, or by their fingerprints if the output lacks them. */
 type SeriesById = Map<number | string, OpenSeries>;
 
-export async function readOffers(
-  options: OutputOptions,
-  view: OutputView,
-  standby: Standby,
-  wanted: readonly WantedTarget[],
-): Promise<Offers> {
+export async function readOffers(context: OfferContext, wanted: readonly WantedTarget[]): Promise<Offers> {
+  const { options, view, standby } = context;
   const { table } = view;
   const byOffset = Map.groupBy(
     wanted.flatMap(({ runs }) => runs),
@@ -93,11 +96,39 @@ export async function readOffers(
   };
 
   for await (const entry of fetchEntries(options, [...listed])) await inTurn(() => decode(entry), options.clock);
-  const targets = wanted.map((target) => describe(view, standby, target, byKey.get(target.key) ?? new Map()));
+  const scrapesOf = successfulScrapes(context, wanted);
+  const targets = wanted.map((target) => ({
+    ...describe(context, target, byKey.get(target.key) ?? new Map()),
+    scrapesMs: () => scrapesOf(target.key),
+  }));
   return { targets, entries };
 }
 
-function describe(view: OutputView, standby: Standby, { key, rows }: WantedTarget, byId: SeriesById): OfferedTarget {
+/**
+ * Returns a function that lists when the standby has scraped a target with success. Its first call searches the headers
+ * for all wanted targets. A backlog does not count, because the samples of its scrapes may be in an overtaken request.
+ */
+function successfulScrapes(
+  { recent, standby }: OfferContext,
+  wanted: readonly WantedTarget[],
+): (key: number) => readonly number[] {
+  let runsByKey: ReadonlyMap<number, readonly Run[]> | undefined;
+  return (key) => {
+    runsByKey ??= recent.runsOf(standby.replica, new Map(wanted.map((target) => [upKeyOf(target.key), -Infinity])));
+    const runs = runsByKey.get(upKeyOf(key)) ?? [];
+    return runs
+      .filter(
+        ({ record, content, oldestMs, newestMs }) => !record.isBacklog && content === 'values' && oldestMs === newestMs,
+      )
+      .map(({ newestMs }) => newestMs);
+  };
+}
+
+function describe(
+  { view, standby }: OfferContext,
+  { key, rows }: WantedTarget,
+  byId: SeriesById,
+): Omit<OfferedTarget, 'scrapesMs'> {
   const { table } = view;
   const series = [...byId.values()];
   for (const one of series) {
@@ -112,12 +143,16 @@ function describe(view: OutputView, standby: Standby, { key, rows }: WantedTarge
     (byId.get(row)?.samples.at(-1)?.timestampMs ?? -Infinity) <= view.valueMs(row);
   const own = rows.filter((row) => view.replicaOf(row) === standby.replica && !table.hasEnded(row));
   const suppliedMs = own.reduce((oldestMs, row) => Math.min(oldestMs, table.lastMs(row)), Infinity);
+  // The series that the standby has left behind will end at its first scrape, so its own may begin there.
+  const leavesSome = own.length > 0 && ofOthers.some((row) => !table.hasEnded(row));
+  const fastestMs = series.reduce((leastMs, { intervalMs }) => Math.min(leastMs, intervalMs || Infinity), Infinity);
+  const firstMs = leavesSome ? Math.min(suppliedMs, othersMs + fastestMs / 2) : suppliedMs;
   return {
     series,
     isUp: isUpKey(key),
     othersMs,
     isIncomplete: ofOthers.some((row) => (!table.hasEnded(row) || table.lastMs(row) === othersMs) && isLacking(row)),
-    suppliedMs: rows.length === 0 ? standby.leftAtMs : suppliedMs,
+    suppliedMs: rows.length === 0 ? standby.leftAtMs : firstMs,
   };
 }
 

@@ -1,10 +1,11 @@
-import { isUpKey } from '@tandem/remote-write';
+import { isUpKey, type RunScrape } from '@tandem/remote-write';
 
 import type { DescribedRuns } from '../../output/bodies.ts';
 import type { ReplicaRecord } from '../../replica-record.ts';
 
-/** A run takes its target's key, its timestamp or `NaN`, and twice its samples plus one if they are all stale markers. */
+/** A run takes its target's key, its timestamp or `NaN`, and four times its samples plus the index of its content. */
 const NUMBERS = 3;
+const CONTENTS: readonly RunScrape['content'][] = ['markers', 'zeros', 'values'];
 /** The memory of a listed record without its runs. */
 const RECORD_BYTES = 200;
 /** A record with a timestamp cannot have arrived much earlier than that, or the gate refuses it. */
@@ -20,7 +21,7 @@ export interface Run {
   /** Those of its record, unless it has only one timestamp. */
   readonly oldestMs: number;
   readonly newestMs: number;
-  readonly hasOnlyMarkers: boolean;
+  readonly content: RunScrape['content'];
 }
 
 /** What the headers of a record of `samples` say. Its body stays in the log. */
@@ -55,11 +56,11 @@ export class ListedRecord {
     let upMs = -Infinity;
     for (const [run, key] of keys.entries()) {
       const scrape = scrapes[run];
-      const hasOnlyMarkers = scrape?.content === 'markers';
+      const content = scrape?.content ?? 'values';
       this.#runs[NUMBERS * run] = key;
       this.#runs[NUMBERS * run + 1] = scrape?.timestampMs ?? NaN;
-      this.#runs[NUMBERS * run + 2] = 2 * (counts[run] ?? 0) + Number(hasOnlyMarkers);
-      if (isUpKey(key) && !hasOnlyMarkers) upMs = Math.max(upMs, scrape?.timestampMs ?? this.#oldestMs);
+      this.#runs[NUMBERS * run + 2] = 4 * (counts[run] ?? 0) + CONTENTS.indexOf(content);
+      if (isUpKey(key) && content !== 'markers') upMs = Math.max(upMs, scrape?.timestampMs ?? this.#oldestMs);
     }
     this.upMs = upMs;
   }
@@ -83,11 +84,11 @@ export class ListedRecord {
     for (let at = 0; at < runs.length; at += NUMBERS) {
       const key = runs[at] ?? 0;
       const word = runs[at + 2] ?? 0;
-      const count = word >>> 1;
+      const count = word >>> 2;
       const newestMs = knownOr(runs[at + 1], this.#newestMs);
       if (newestMs >= (sinceByKey.get(key) ?? Infinity)) {
         const oldestMs = knownOr(runs[at + 1], this.#oldestMs);
-        into.push({ record: this, key, from, count, oldestMs, newestMs, hasOnlyMarkers: word % 2 === 1 });
+        into.push({ record: this, key, from, count, oldestMs, newestMs, content: CONTENTS[word & 3] ?? 'values' });
       }
       from += count;
     }

@@ -17,6 +17,8 @@ export interface Offer {
   readonly hasSucceeded: boolean;
   /** Whether the standby has a later value of its series. */
   readonly isOutlived: boolean;
+  /** The timestamps of the standby's successful scrapes of its target, ascending. */
+  scrapesMs(): readonly number[];
 }
 
 export interface LastSample {
@@ -40,9 +42,18 @@ export const NEXT_INTERVALS = 1.55;
 /** A sender that is not held up sends all that it has scraped within two batch deadlines. */
 const SILENCE_MS = 10_000;
 
-/** A fill that crossed a hole would keep the elected replica's samples of that time from the store. */
-function follows({ timestampMs, last, intervalMs }: Offer): boolean {
-  return last !== undefined && timestampMs - last.timestampMs <= NEXT_INTERVALS * intervalMs;
+/**
+ * A fill that crossed a hole would keep the elected replica's samples of that time from the store. A value with a
+ * timestamp of its own may take a long step, which is no hole if the standby has scraped its target all the while.
+ */
+function follows(offer: Offer): boolean {
+  const { timestampMs, isStale, last, intervalMs } = offer;
+  if (last === undefined) return false;
+  const isNear = (fromMs: number, untilMs: number): boolean => untilMs - fromMs <= NEXT_INTERVALS * intervalMs;
+  if (isNear(last.timestampMs, timestampMs)) return true;
+  if (isStale) return false;
+  const between = offer.scrapesMs().filter((ms) => ms > last.timestampMs && ms < timestampMs);
+  return [...between, timestampMs].every((ms, at) => isNear(between[at - 1] ?? last.timestampMs, ms));
 }
 
 function begins({ last }: Offer): boolean {
@@ -144,8 +155,9 @@ export function end(isRemoved: boolean): Rule {
   };
 }
 
-/** A running series whose newest sample is not the elected replica's. Times are Unix ms. */
+/** A running series whose newest sample is another replica's, or from before a silence. Times are Unix ms. */
 export interface ForeignSeries {
+  readonly isOfElected: boolean;
   readonly lastMs: number;
   readonly arrivedMs: number;
   /** This is `NaN` if its samples keep no interval. */
@@ -169,7 +181,8 @@ export function orphanFromMs({ lastMs, arrivedMs, intervalMs }: ForeignSeries, r
  *
  * @param scrapesMs the timestamps of the elected replica's scrapes of that target, ascending
  */
-export function orphanMarkerMs({ lastMs, intervalMs }: ForeignSeries, scrapesMs: readonly number[]): number {
-  const nextMs = scrapesMs.find((timestampMs) => timestampMs >= lastMs + intervalMs / 2) ?? Infinity;
-  return nextMs <= lastMs + NEXT_INTERVALS * intervalMs ? nextMs : Math.round(lastMs + intervalMs);
+export function orphanMarkerMs(series: ForeignSeries, scrapesMs: readonly number[]): number {
+  const { lastMs, intervalMs, isOfElected } = series;
+  const untilMs = isOfElected ? Infinity : lastMs + NEXT_INTERVALS * intervalMs;
+  return scrapesMs.find((ms) => ms >= lastMs + intervalMs / 2 && ms <= untilMs) ?? Math.round(lastMs + intervalMs);
 }

@@ -24,7 +24,7 @@ function counter(
 const gauge: typeof counter = (last, offered, more) => counter(last, offered, { isCounter: () => false, ...more });
 
 function targetOf(series: readonly OfferedSeries[], isIncomplete = false): OfferedTarget {
-  return { series, isUp: false, othersMs: 100_000, isIncomplete, suppliedMs: Infinity };
+  return { series, isUp: false, othersMs: 100_000, isIncomplete, suppliedMs: Infinity, scrapesMs: () => [] };
 }
 
 describe('the counters of a target', () => {

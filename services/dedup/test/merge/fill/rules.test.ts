@@ -21,7 +21,7 @@ const SUPPLIED: LastSample = { ...RUNNING, isOfStandby: true };
 const ENDED: LastSample = { ...RUNNING, timestampMs: 115_000, isStale: true };
 
 function value(at: number, more: Partial<Offer> = {}): Offer {
-  const scrape = { hasCompany: false, hasSucceeded: true, isOutlived: false };
+  const scrape = { hasCompany: false, hasSucceeded: true, isOutlived: false, scrapesMs: () => [] };
   const sample = { timestampMs: 1000 * at, value: 1, isStale: false, isUp: false };
   return { ...sample, ...scrape, intervalMs: 15_000, last: RUNNING, ...more };
 }
@@ -60,6 +60,8 @@ describe('Silence', () => {
   test.each<Row>([
     ['the next value', value(123), true],
     ['a value after a hole', value(124), false],
+    ['a long step while the standby has kept scraping', value(134, { scrapesMs: () => [111_000, 126_000] }), true],
+    ['a long step across a scrape that it has missed', value(150, { scrapesMs: () => [111_000, 141_000] }), false],
     ['the end of a series in a scrape that has succeeded', marker(112), true],
     ['the marker of a failed scrape', marker(112, FAILED), false],
     ['an up of 0', value(112, { isUp: true, value: 0 }), false],
@@ -117,7 +119,7 @@ describe('End', () => {
 });
 
 describe('Orphan', () => {
-  const series = { lastMs: 100_000, arrivedMs: 103_000, intervalMs: 15_000 };
+  const series = { isOfElected: false, lastMs: 100_000, arrivedMs: 103_000, intervalMs: 15_000 };
 
   test.each([
     ['two intervals after the last sample', series, -Infinity, 130],
@@ -135,5 +137,9 @@ describe('Orphan', () => {
   ])('ends at %s', (_, scrapes, expected) => {
     const scrapesMs = scrapes.map((at) => 1000 * at);
     expect(orphanMarkerMs(series, scrapesMs) / 1000).toBe(expected);
+  });
+
+  test('of the elected replica itself stands until its first scrape after the restart', () => {
+    expect(orphanMarkerMs({ ...series, isOfElected: true }, [100_000, 145_000, 160_000])).toBe(145_000);
   });
 });
