@@ -14,6 +14,8 @@ export interface Delivery {
 const LATE_MS = 10_000;
 /** What is usual is learned in periods of this length, and a lag that has not changed for as long is usual. */
 const PERIOD_MS = 60_000;
+/** A queue that gains nothing for this long while the newest samples are on time has only timestamps of their own. */
+const NO_GAIN_MS = 120_000;
 
 /** The greatest values of one period. */
 interface Peaks {
@@ -75,6 +77,8 @@ interface Backlog {
   isHeld: boolean;
   /** The least age of a late record since `sinceMs`, and in the half period before. */
   lag: { readonly sinceMs: number; leastMs: number; readonly beforeMs: number };
+  /** The least lag of the slowest queue since the newest samples have been on time, and the log time at which it had that. */
+  best: { readonly lagMs: number; readonly atMs: number };
 }
 
 /**
@@ -217,9 +221,12 @@ export class ClusterClock {
     backlog.lateAtMs = this.#nowMs;
     const { lag } = backlog;
     lag.leastMs = Math.min(lag.leastMs, ageMs);
+    const lagMs = this.#nowMs - backlog.patient.reachedMs;
+    if (!this.#isOnTime || lagMs < backlog.best.lagMs - LATE_MS) backlog.best = { lagMs, atMs: this.#nowMs };
     if (this.#nowMs < lag.sinceMs + PERIOD_MS / 2) return;
     const isSteady = Math.abs(lag.leastMs - lag.beforeMs) <= QUEUE_RETRY_MS / 2 && ageMs <= lag.leastMs + LATE_MS;
-    if (isSteady && !isHeld) this.#settle(ageMs);
+    const hasStalled = this.#nowMs >= backlog.best.atMs + NO_GAIN_MS;
+    if ((isSteady || hasStalled) && !isHeld) this.#settle(ageMs);
     else backlog.lag = { sinceMs: this.#nowMs, leastMs: Infinity, beforeMs: lag.leastMs };
   }
 
@@ -240,6 +247,7 @@ function backlogFrom(fromMs: number, nowMs: number): Backlog {
     restFromMs: fromMs,
     isHeld: false,
     lag: { sinceMs: nowMs, leastMs: Infinity, beforeMs: -Infinity },
+    best: { lagMs: Infinity, atMs: nowMs },
   };
 }
 

@@ -72,6 +72,13 @@ describe('the clock of a cluster', () => {
     expect(behindAt([...queue(800, 100, 1000), ...queue(800, 100, 1000, 120)]).at(-1)).toBeLessThan(815);
   });
 
+  test('reaches the present although its very first request has only timestamps that are always old', () => {
+    const old = every(15, 1000, 1400, (at) => [at, 60 * Math.floor(at / 60) - 600]);
+    const clock = new ClusterClock();
+    run([...old, ...onTime(1001, 1400, 5)], clock);
+    expect([clock.behindMs, clock.reachedMs]).toEqual([undefined, 1_395_000]);
+  });
+
   test('waits for all the queues that take over the rest of a backlog, each in one request', () => {
     const clock = new ClusterClock();
     run(queue(1000, 20, 1015), clock);
