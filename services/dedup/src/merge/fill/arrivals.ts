@@ -60,6 +60,12 @@ export class Arrivals {
     });
   }
 
+  /** Sorts targets as a standby has last scraped them, so that neighbours are in the same records. */
+  inStandbyOrder(keys: Iterable<number>): readonly number[] {
+    const scrapedMs = (key: number): number => this.#standbyUps.get(upKeyOf(key)) ?? 0;
+    return [...keys].sort((one, other) => scrapedMs(one) - scrapedMs(other));
+  }
+
   /** Returns when the elected replica last sent a target or its `up`. */
   of(key: number): number {
     return Math.max(this.#byKey.get(key) ?? -Infinity, this.#byKey.get(upKeyOf(key)) ?? -Infinity);

@@ -86,10 +86,8 @@ export class Filler {
     const { elected } = this.#state;
     if (elected === undefined) return;
     this.#arrivals = new Arrivals(elected.replica, this.recent.all);
-    for (const key of this.#view().targets.all.keys()) {
-      this.#ofStandby.set(key, -Infinity);
-      this.#foreign.set(key, -Infinity);
-    }
+    this.#openAll();
+    this.#suspectAll();
     if (this.#state.leftAtMs !== -Infinity) for (const key of this.#arrivals.keys) this.#ofElected.set(key, -Infinity);
   }
 
@@ -169,7 +167,7 @@ export class Filler {
     this.#state.silentAtMs = position.nowMs;
     this.#state.leftAtMs = this.electedHeardMs;
     this.#state.returnedAtMs = Math.min(returnedAtMs, position.nowMs - 1);
-    for (const key of this.#view().targets.all.keys()) this.#ofStandby.set(key, -Infinity);
+    this.#openAll();
     this.#options.store(stream.id, position);
     const fields = { ...stream.name, elected: this.#arrivals.elected, standby: this.#arrivals.standby ?? '' };
     position.transaction.afterCommit(() =>
@@ -179,8 +177,17 @@ export class Filler {
 
   #noticeReturn(position: Position): void {
     this.#state.returnedAtMs = position.nowMs;
-    for (const key of this.#view().targets.all.keys()) this.#foreign.set(key, -Infinity);
+    this.#suspectAll();
     this.#options.store(this.#state.stream.id, position);
+  }
+
+  #openAll(): void {
+    for (const key of this.#arrivals.inStandbyOrder(this.#view().targets.all.keys()))
+      this.#ofStandby.set(key, -Infinity);
+  }
+
+  #suspectAll(): void {
+    for (const key of this.#view().targets.all.keys()) this.#foreign.set(key, -Infinity);
   }
 
   #isNewlyElected(nowMs: number): boolean {

@@ -81,7 +81,7 @@ function pickOfSeries(series: OfferedSeries, rule: Rule, scrapes: Scrapes): read
       intervalMs,
       last,
       isUp: scrapes.target.isUp,
-      scrapesMs: () => scrapes.target.scrapesMs(),
+      scrapesMs: scrapes.target.scrapesMs,
       hasCompany: timestampMs >= scrapes.beginMs,
       hasSucceeded: !isStale || scrapes.succeeded.values().some((ms) => Math.abs(ms - timestampMs) < SAME_SCRAPE_MS),
       isOutlived: timestampMs < lastValueMs,

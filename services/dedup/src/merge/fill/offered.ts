@@ -34,5 +34,5 @@ export interface OfferedTarget {
   /** The timestamp since which its series have come from the standby, or may begin if it has none. Else `Infinity`. */
   readonly suppliedMs: number;
   /** The timestamps of the standby's successful scrapes, ascending. It is asked only for a series that takes a long step. */
-  scrapesMs(): readonly number[];
+  readonly scrapesMs: () => readonly number[];
 }

@@ -75,14 +75,19 @@ export async function readOffers(context: OfferContext, wanted: readonly WantedT
         const high = samples.high(position);
         const low = samples.low(position);
         const row = table.find(high, low);
-        if (row >= 0 && view.isAbandoned(row, key, standby.leftAtMs)) continue;
-        const series = entryOf(byId, row < 0 ? `${high} ${low}` : row, () => ({
-          samples: [],
-          last: view.lastOf(row, standby.replica),
-          intervalMs: view.intervalMs(row, key),
-          waitingMs: standby.waitingMs(high, low),
-          isCounter: () => isCounterAt(position),
-        }));
+        const id = row < 0 ? `${high} ${low}` : row;
+        let series = byId.get(id);
+        if (series === undefined) {
+          if (row >= 0 && view.isAbandoned(row, key, standby.leftAtMs)) continue;
+          series = {
+            samples: [],
+            last: view.lastOf(row, standby.replica),
+            intervalMs: view.intervalMs(row, key),
+            waitingMs: standby.waitingMs(high, low),
+            isCounter: () => isCounterAt(position),
+          };
+          byId.set(id, series);
+        }
         series.samples.push({
           offset,
           position,

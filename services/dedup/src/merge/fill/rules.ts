@@ -18,7 +18,7 @@ export interface Offer {
   /** Whether the standby has a later value of its series. */
   readonly isOutlived: boolean;
   /** The timestamps of the standby's successful scrapes of its target, ascending. */
-  scrapesMs(): readonly number[];
+  readonly scrapesMs: () => readonly number[];
 }
 
 export interface LastSample {
