@@ -428,23 +428,6 @@ tests:
               summary: 'Cluster us has no output.'
               runbook: docs/runbook.md#tandemclustersilent
 
-  - name: TandemTargetsLost
-    interval: 1m
-    input_series:
-      - series: tandem_dedup_lost_targets{cluster="eu",instance="a"}
-        values: 0x9 12x10
-      - series: tandem_dedup_lost_targets{cluster="us",instance="a"}
-        values: 0x9 3 0x9
-    alert_rule_test:
-      - { alertname: TandemTargetsLost, eval_time: 11m, exp_alerts: [] }
-      - alertname: TandemTargetsLost
-        eval_time: 13m
-        exp_alerts:
-          - exp_labels: { severity: critical, cluster: eu }
-            exp_annotations:
-              summary: 'Cluster eu loses the samples of 12 scrape targets that only a standby sends.'
-              runbook: docs/runbook.md#tandemtargetslost
-
   - name: TandemGapsInOutput
     interval: 1m
     input_series:

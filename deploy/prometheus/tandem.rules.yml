@@ -231,14 +231,6 @@ groups:
           summary: 'Cluster {{ or $labels.exported_cluster $labels.cluster }} has no output.'
           runbook: docs/runbook.md#tandemclustersilent
 
-      - alert: TandemTargetsLost
-        expr: max by (cluster, namespace, job, user, exported_cluster) (tandem_dedup_lost_targets) > 0
-        for: 2m
-        labels: { severity: critical }
-        annotations:
-          summary: 'Cluster {{ or $labels.exported_cluster $labels.cluster }} loses the samples of {{ $value }} scrape targets that only a standby sends.'
-          runbook: docs/runbook.md#tandemtargetslost
-
       - alert: TandemGapsInOutput
         expr: |
           time() - max by (cluster, namespace, job, user, exported_cluster) (

@@ -96,3 +96,4 @@ export { holdsCustomBuckets, takeHistograms, type TakenHistogram } from './opera
 export { toV1 } from './operations/to-v1.ts';
 export { toV2, type ToV2Stores } from './operations/to-v2.ts';
 export { MetricFilter } from './wire/metric-filter.ts';
+export { parseUpLabels, type UpLabels } from './operations/up-labels.ts';

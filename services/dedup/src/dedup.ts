@@ -342,8 +342,8 @@ export class DedupService implements Component {
   }
 
   #collectClusters(): void {
-    const { senderVerdict, lostTargets, replicaScore, failoverTimeout } = this.#context.metrics;
-    for (const gauge of [senderVerdict, lostTargets, replicaScore, failoverTimeout]) gauge.reset();
+    const { senderVerdict, replicaScore, failoverTimeout } = this.#context.metrics;
+    for (const gauge of [senderVerdict, replicaScore, failoverTimeout]) gauge.reset();
     const { clusters, senders } = this.status();
     for (const { tenant: user, cluster, replica, verdict } of senders) {
       senderVerdict.set({ user, cluster: cluster ?? '', replica: replica ?? '', verdict }, 1);
@@ -351,7 +351,6 @@ export class DedupService implements Component {
     for (const { tenant: user, cluster, elected, replicas, hasOnlyGuests } of clusters) {
       if (hasOnlyGuests === true) continue;
       if (elected !== undefined) failoverTimeout.set({ user, cluster }, elected.failoverTimeoutMs / 1000);
-      lostTargets.set({ user, cluster }, Math.max(0, ...replicas.map((replica) => replica.lostTargets ?? 0)));
       for (const { replica, verdict, score } of replicas) {
         replicaScore.set({ user, cluster, replica }, score);
         if (verdict !== undefined) senderVerdict.set({ user, cluster, replica, verdict }, 1);

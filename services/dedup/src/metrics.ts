@@ -72,11 +72,6 @@ export const DEDUP_METRICS = {
     help: "1 for a sender's verdict over the last minutes: ok, alone (no other replica sends), other-targets (a standby has extra targets), shared (two senders use one replica name), clock-ahead, replica-label-missing or cluster-label-missing (not deduplicated; that label is empty here).",
     labels: ['user', 'cluster', 'replica', 'verdict'],
   }),
-  lostTargets: gauge({
-    name: 'tandem_dedup_lost_targets',
-    help: 'Scrape targets that a standby has kept sending for five minutes while the elected replica has not. Their samples are dropped.',
-    labels: ['user', 'cluster'],
-  }),
   sendersOverlooked: counter({
     name: 'tandem_dedup_senders_overlooked_total',
     help: 'Times a sender without a cluster or replica label was not tracked because its partition has too many such senders.',

@@ -365,7 +365,7 @@ export const BARRIER = stored('Barrier', '6980ff5fc0e4cfb8', {
 
 /** A cluster's current election state. Topic clusters (compacted), key tenant/cluster. */
 export interface Cluster extends TypeOf<typeof CLUSTER> {}
-export const CLUSTER = stored('Cluster', '9a596d5785b0652b', {
+export const CLUSTER = stored('Cluster', 'd44a65bdce73c6bd', {
   /** Tenant of the cluster. */
   tenant: string,
   /** Value of the cluster label. */
@@ -438,7 +438,6 @@ export const CLUSTER = stored('Cluster', '9a596d5785b0652b', {
       replica: string,
       verdict: string,
       aheadMs: double,
-      lostTargets: int.withDefault(0),
     }),
   ).withDefault([]),
   /** For how long it has sent nothing while Tandem could receive, ms, or null unless it is silent. */
@@ -466,6 +465,13 @@ export const CLUSTER = stored('Cluster', '9a596d5785b0652b', {
       silentAtMs: nullable(long).withDefault(null),
       returnedAtMs: nullable(long).withDefault(null),
       leftAtMs: nullable(long).withDefault(null),
+    }),
+  ).withDefault(null),
+  /** Null unless its replica label is the Prometheus Operator's. */
+  sites: nullable(
+    record('Sites', {
+      varying: array(string),
+      distinct: array(string),
     }),
   ).withDefault(null),
 });

@@ -36,6 +36,7 @@ const VACANT: Cluster = {
   own: null,
   upAtMs: null,
   lastTarget: null,
+  sites: null,
   merge: null,
   verdicts: [],
   shards: 1,
@@ -94,7 +95,7 @@ describe('Avro records', () => {
       Buffer.from('anonymous'),
       Buffer.from([8]),
       Buffer.from('eu-1'),
-      Buffer.from([4, 0, 0, 0, 0, 0xce, 0x49, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 1, 0, 0, 0, 0]),
+      Buffer.from([4, 0, 0, 0, 0, 0xce, 0x49, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 1, 0, 0, 0, 0, 0]),
     ]);
     expect(Buffer.from(value).subarray(0, 2).toString('hex')).toBe('c301');
     expect(Buffer.from(value).subarray(10).toString('hex')).toBe(body.toString('hex'));

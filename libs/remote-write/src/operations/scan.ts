@@ -6,6 +6,7 @@ import type { Protocol } from '../protocol.ts';
 import { FLOAT, type LabelSpan } from '../wire/series-state.ts';
 import { type SeriesLimits, type Walker, walkOver } from '../wire/walker.ts';
 import { type DecodedSeries, decodeLabels, decodeSamples } from './decode.ts';
+import { UpLabelCollector } from './up-labels.ts';
 
 /** Names of the HA labels. The HA tracker's defaults are `cluster` and `__replica__`. */
 export interface HaLabels {
@@ -66,6 +67,8 @@ export interface Summary {
   /** Number of `up` samples, and of `up` samples with value 0. */
   readonly upSamples: number;
   readonly downSamples: number;
+  /** The labels of the `up` series that are no stale markers, if the replica label is the Operator's. */
+  readonly upLabels?: string | undefined;
   /** The `up` series that a {@link TargetSampler} has asked for, if there are any. */
   readonly sampledTargets?: readonly SampledTarget[];
   /** It is set if a series has the `watchedLabel`. In 2.0, any symbol with that text counts. */
@@ -107,7 +110,7 @@ export function scan(
 ): ScanResult {
   const options = { clusterLabel, replicaLabel, watchedLabel, checkUtf8: true, seriesLimits };
   return walkOver(protocol, data, options, (walker) => {
-    const targets = new Targets(walker, sampler);
+    const targets = new Targets(walker, sampler, replicaLabel === POD_LABEL);
     walker.walk.beginSum();
     // The walk pauses at every `up` series.
     while (walker.walk.sum() !== 0) targets.add();
@@ -125,8 +128,11 @@ class Targets {
   readonly down = new Set<string>();
   upSamples = 0;
   downSamples = 0;
+  labels: UpLabelCollector | undefined;
+  readonly #wantsLabels: boolean;
 
-  constructor(walker: Walker, sampler: TargetSampler | undefined) {
+  constructor(walker: Walker, sampler: TargetSampler | undefined, wantsLabels: boolean) {
+    this.#wantsLabels = wantsLabels;
     this.#walker = walker;
     this.#sampler = sampler;
   }
@@ -136,12 +142,16 @@ class Targets {
     const { items } = this.#walker.series;
     const { view } = this.#walker.cursor;
     let zeros = 0;
+    let isLive = false;
     for (let i = 0; i < items.length; i++) {
       if (items.kind(i) !== FLOAT) continue;
       this.upSamples++;
       const at = items.valueAt(i);
-      if (at < 0 || view.getFloat64(at, true) === 0) zeros++;
+      const value = at < 0 ? 0 : view.getFloat64(at, true);
+      if (value === 0) zeros++;
+      isLive ||= !Number.isNaN(value);
     }
+    if (isLive && this.#wantsLabels) (this.labels ??= new UpLabelCollector(this.#walker)).add();
     this.downSamples += zeros;
     if (zeros > 0 && this.down.size < MAX_DOWN_TARGETS) this.down.add(toHex(this.#hashTarget()));
     if (this.#sampler !== undefined && this.sampled.length < MAX_SAMPLED_TARGETS) this.#sample(this.#sampler);
@@ -190,7 +200,7 @@ function labelBytes(walker: Walker): number {
   return bytes;
 }
 
-function summaryOf(walker: Walker, { down, upSamples, downSamples, sampled }: Targets): Summary {
+function summaryOf(walker: Walker, { down, upSamples, downSamples, sampled, labels }: Targets): Summary {
   const samples = walker.field('samples');
   const histograms = walker.field('histograms');
   const timed = samples + histograms > 0;
@@ -209,6 +219,7 @@ function summaryOf(walker: Walker, { down, upSamples, downSamples, sampled }: Ta
     downSamples,
   };
   if (walker.field('hasWatchedLabel') !== 0) Object.assign(summary, { hasWatchedLabel: true });
+  if (labels !== undefined) Object.assign(summary, { upLabels: labels.toString() });
   return sampled.length === 0 ? summary : Object.assign(summary, { sampledTargets: sampled });
 }
 

@@ -6,6 +6,7 @@ import { type ClusterState, type ElectedState, hostingOf } from '../election/clu
 import type { Election } from '../election/decide.ts';
 import { Replicas } from '../election/replicas.ts';
 import { decodeLife, encodeLife } from '../election/stored-lives.ts';
+import type { StoredSites } from '../guests/sites.ts';
 import { decodeMerge, encodeMerge, type StoredMerge } from '../merge/stored-merge.ts';
 import type { StreamState } from '../merge/stream.ts';
 import type { ClusterName, SourcePosition } from '../replica-record.ts';
@@ -22,6 +23,7 @@ export interface StoredCluster extends ClusterName {
   readonly sourceOffset: number;
   /** For how long it has been silent, if it is. */
   readonly unheardMs?: number | undefined;
+  readonly sites?: StoredSites | undefined;
 }
 
 /** A cluster as written to the `clusters` topic. */
@@ -52,11 +54,8 @@ export function causeFields(
 }
 
 /** Encodes a cluster's state for the `clusters` topic. */
-export function clusterOutput(
-  topic: string,
-  { tenant, cluster, state, merge, shards = 1, failoverTimeoutMs, verdicts, behindMs, unheardMs }: WrittenCluster,
-  source: SourcePosition,
-): OutgoingRecord {
+export function clusterOutput(topic: string, written: WrittenCluster, source: SourcePosition): OutgoingRecord {
+  const { tenant, cluster, state, merge, shards = 1, failoverTimeoutMs, verdicts, behindMs, unheardMs } = written;
   const record = clusterRecord.encode({
     tenant,
     cluster,
@@ -74,6 +73,7 @@ export function clusterOutput(
     upAtMs: state.upAtMs ?? null,
     lastTarget: state.lastTarget ?? null,
     merge: encodeMerge(merge),
+    sites: written.sites ?? null,
   });
   return { topic, partition: source.partition, key: clusterKey(tenant, cluster), ...record };
 }
@@ -92,10 +92,19 @@ const VACANT = {
 export function readCluster(record: Pick<LogRecord, 'value' | 'headers'>): StoredCluster | string {
   const decoded = clusterRecord.decode(record);
   if (!decoded.ok) return decoded.problem;
-  const { tenant, cluster, sourceOffset, shards, unheardMs } = decoded.value;
+  const { tenant, cluster, sourceOffset, shards, unheardMs, sites } = decoded.value;
   const state = toClusterState(decoded.value);
   const merge = decodeMerge(decoded.value.merge);
-  return { tenant, cluster, sourceOffset, shards, merge, state, unheardMs: unheardMs ?? undefined };
+  return {
+    tenant,
+    cluster,
+    sourceOffset,
+    shards,
+    merge,
+    state,
+    unheardMs: unheardMs ?? undefined,
+    sites: sites ?? undefined,
+  };
 }
 
 function toClusterState(stored: Cluster): ClusterState {

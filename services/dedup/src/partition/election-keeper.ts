@@ -60,7 +60,7 @@ export interface ElectionFollower {
   /** Runs once the clock has been set back to a record's time, before that record is processed. */
   restarted?(record: LogRecord, transaction: Transaction): void;
   /** Returns what the follower keeps in the cluster's record of `clusters`. */
-  stateOf(clusterId: string): Pick<WrittenCluster, 'merge' | 'shards' | 'behindMs'>;
+  stateOf(clusterId: string): Pick<WrittenCluster, 'merge' | 'shards' | 'behindMs' | 'sites'>;
 }
 
 /**

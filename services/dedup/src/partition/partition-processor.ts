@@ -5,6 +5,7 @@ import { ClusterLife } from '../senders/cluster-life.ts';
 import type { ShardStatus } from '../clusters/cluster-status.ts';
 import type { JudgedRecord } from '../election/election-table.ts';
 import { GuestKeeper } from '../guests/guest-keeper.ts';
+import { Sites } from '../guests/sites.ts';
 import type { SkimmedSamples } from '../input/skimmed-samples.ts';
 import { clusterStream, type StreamState } from '../merge/stream.ts';
 import type { Tracker } from '../merge/tracker.ts';
@@ -49,6 +50,7 @@ interface Restored {
   readonly ledger: OpenLedger;
   readonly shards: readonly StoredShard[];
   readonly streams: Iterable<StreamState>;
+  readonly sites: Map<string, Sites>;
   readonly agents: readonly StoredAgent[];
   /** The partition count of `samples`. */
   readonly partitions: number;
@@ -67,13 +69,17 @@ export class PartitionProcessor {
   readonly #agents: AgentKeeper;
   readonly #future: FutureSamples;
   readonly #guests: GuestKeeper;
+  /** By cluster id. Only the names of the Prometheus Operator's pairs have any. */
+  readonly #sites: Map<string, Sites>;
 
-  constructor(context: ClaimContext, state: PartitionState, { ledger, shards, streams, agents, partitions }: Restored) {
+  constructor(context: ClaimContext, state: PartitionState, restored: Restored) {
+    const { ledger, shards, streams, sites, agents, partitions } = restored;
     const { loop } = context;
     const options = { ...context, state, watches: state.watches, unwritten: () => loop.unwritten };
     const filter = new RecordFilter(options);
     this.state = state;
     this.#options = options;
+    this.#sites = sites;
     this.order = new OrderKeeper(options, filter);
     this.#unpaired = new UnpairedWatch(options, state.senders);
     const { elections, silences, activeSettings } = state;
@@ -95,6 +101,7 @@ export class PartitionProcessor {
       vacated: ({ clusterId }) => this.trackers.get(clusterId)?.follow(undefined),
       forgotten: ({ clusterId, transaction }, _epoch, why) => {
         this.trackers.forget(clusterId);
+        sites.delete(clusterId);
         writeClusterEnd(options, transaction, clusterId, why === 'retired' ? 'retired' : 'noSender');
       },
       departureOf: (name, pair, isSilent) =>
@@ -116,14 +123,16 @@ export class PartitionProcessor {
       },
       stateOf: (clusterId) => {
         const merge = this.trackers.get(clusterId)?.state;
-        return { merge, behindMs: merge && state.watermark.behindMs(keyText(merge.stream.key)) };
+        const behindMs = merge && state.watermark.behindMs(keyText(merge.stream.key));
+        return { merge, behindMs, sites: sites.get(clusterId)?.stored };
       },
     });
   }
 
   /** Restores what follows from the last minutes of `samples`. */
   recall(skimmed: SkimmedSamples, passed: PassedRecords): Promise<void> {
-    return recallInput({ options: this.#options, order: this.order, trackers: this.trackers }, skimmed, passed);
+    const { order, trackers } = this;
+    return recallInput({ options: this.#options, order, trackers, sites: this.#sites }, skimmed, passed);
   }
 
   /** The first work that becomes due as log time passes, even without a record. */
@@ -249,6 +258,7 @@ export class PartitionProcessor {
     if (decision.verdict !== 'drop') {
       const tracker = this.#trackerOf(clusterId, name);
       this.#guests.hearElected(tracker, entry);
+      this.#hearSite(clusterId, entry, position);
       return tracker.accept(entry, position);
     }
     const { reason, state } = decision;
@@ -256,11 +266,21 @@ export class PartitionProcessor {
       const tracker = this.#trackerOf(clusterId, name);
       checkTargets(this.#options, entry, state);
       tracker.drop(entry, position);
-      if (this.#guests.mayLack(tracker, entry)) return this.#guests.pass(entry, transaction, state.epoch);
+      this.#hearSite(clusterId, entry, position);
+      const mayLackSite = this.#sites.get(clusterId)?.mayLack(state.replica, judged.replica, headers.upLabels) === true;
+      if (mayLackSite || this.#guests.mayLack(tracker, entry))
+        return this.#guests.pass(entry, transaction, state.epoch);
     }
     transaction.tally.dropped(tallyKeyOf(record, headers), reason, headers.samples);
     if (reason === 'too-many-clusters') transaction.afterCommit(() => this.#options.observer.refusedByLimit(name));
     return undefined;
+  }
+
+  #hearSite(clusterId: string, { headers: { pair, upLabels } }: ReplicaRecord, position: Position): void {
+    if (pair === undefined || upLabels === undefined) return;
+    const sites = this.#sites.getOrInsertComputed(clusterId, () => new Sites());
+    if (sites.hear(pair.replica, upLabels, position.nowMs))
+      this.keeper.store(clusterId, position.offset, position.transaction);
   }
 
   #trackerOf(clusterId: string, name: ClusterName): Tracker {

@@ -2,6 +2,7 @@
 import type { LogRecord } from '@tandem/log';
 import { inTurn } from '@tandem/runtime/time';
 
+import type { Sites } from '../guests/sites.ts';
 import { fetchEntries } from '../input/fetch-records.ts';
 import { entryOf, streamIdOf } from '../input/read-again.ts';
 import type { SkimmedSamples } from '../input/skimmed-samples.ts';
@@ -18,10 +19,11 @@ interface Recalling {
   readonly options: OutputOptions;
   readonly order: OrderKeeper;
   readonly trackers: Trackers;
+  readonly sites: ReadonlyMap<string, Sites>;
 }
 
 export async function recallInput(recalling: Recalling, skimmed: SkimmedSamples, passed: PassedRecords): Promise<void> {
-  const { options, order, trackers } = recalling;
+  const { options, order, trackers, sites } = recalling;
   const { nowMs } = options.state.elections;
   const unfinished: { readonly offset: number; readonly valueBytes: number }[] = [];
   let clockMs = -Infinity;
@@ -31,7 +33,10 @@ export async function recallInput(recalling: Recalling, skimmed: SkimmedSamples,
     const body = skimmed.bodyOf(record);
     if (entry === undefined || body === undefined) return;
     order.hear(entry);
-    const tracker = trackers.get(streamIdOf(entry.headers) ?? '');
+    const { pair, upLabels } = entry.headers;
+    const streamId = streamIdOf(entry.headers) ?? '';
+    if (pair !== undefined && upLabels !== undefined) sites.get(streamId)?.recall(pair.replica, upLabels, clockMs);
+    const tracker = trackers.get(streamId);
     if (body.runs !== undefined)
       tracker?.filler?.list(entry, new ListedRecord(entry, body.runs, clockMs, body.valueBytes));
     const mayWait = wasAccepted(trackers, entry, clockMs) && !isTakenBack(entry.headers, nowMs);

@@ -2,6 +2,7 @@ import { clusterKey, decodeSamplesHeaders } from '@tandem/records';
 
 import { readClusters } from '../clusters/stored-clusters.ts';
 import { skipUnreadable, sourceOf } from '../context.ts';
+import { Sites } from '../guests/sites.ts';
 import { streamState } from '../merge/stored-merge.ts';
 import { clusterStream, hearShard, type StreamState } from '../merge/stream.ts';
 import { DedupedHistory } from '../output/deduped-history.ts';
@@ -32,7 +33,9 @@ export async function takeOver(context: ClaimContext, warm?: PartitionPast): Pro
   const claimState = restoreElections(context, stored);
   const { elections } = claimState;
   const streams = new Map<string, StreamState>();
-  for (const [clusterId, { tenant, cluster, state, merge }] of clusters) {
+  const sitesByCluster = new Map<string, Sites>();
+  for (const [clusterId, { tenant, cluster, state, merge, sites }] of clusters) {
+    if (sites !== undefined) sitesByCluster.set(clusterId, new Sites(sites));
     const elected = state.kind === 'elected' ? { replica: state.replica, epoch: state.epoch } : undefined;
     streams.set(clusterId, streamState(clusterStream({ tenant, cluster }), elected, merge));
   }
@@ -78,7 +81,7 @@ export async function takeOver(context: ClaimContext, warm?: PartitionPast): Pro
   logger.info({ partition, position, warm: isWarm, ...counts }, 'partition taken over');
   const state = { ...claimState, senders, history, emitted: new EmittedSamples(history), ...replayed };
   const partitions = await reader.partitions(context.topics.samples);
-  const restored = { ledger, shards, streams: streams.values(), agents, partitions };
+  const restored = { ledger, shards, streams: streams.values(), sites: sitesByCluster, agents, partitions };
   const processor = new PartitionProcessor(context, state, restored);
   await processor.recall(skimmed, passed);
   return processor;

@@ -19,8 +19,6 @@ export interface SenderReport {
   readonly verdict: SenderVerdict;
   /** Its clock's lead over the slowest replica or the log, or 0. */
   readonly aheadMs: number;
-  /** For a standby with other targets, how many targets of the cluster are lost. Otherwise it is 0. */
-  readonly lostTargets: number;
 }
 
 /** The fields of a record that verdicts use. All times are Unix ms. */
@@ -62,7 +60,6 @@ interface Tally {
   checks: number;
   unevenChecks: number;
   checkedAtMs: number;
-  hasOtherTargets: boolean;
 }
 
 interface WatchedSender {
@@ -74,12 +71,12 @@ interface WatchedSender {
   isRetry: boolean;
   /** The checksums of its latest records. */
   readonly checksums: number[];
+  readonly targets: TargetComparison;
 }
 
 /** Checks one cluster's senders for misconfiguration in windows of log time. Verdicts never affect the output. */
 export class SenderWatch {
   readonly #senders = new Map<string, WatchedSender>();
-  readonly #targets = new TargetComparison();
   #nowMs = 0;
   #windowFromMs: number | undefined;
   #windows = 0;
@@ -114,9 +111,13 @@ export class SenderWatch {
     if (series.filter(isUneven).length >= UNEVEN_SHARE * series.length) current.unevenChecks++;
   }
 
-  /** Takes the keys of the targets in a record of the elected replica. */
+  /** Takes the keys of the targets in a record that is passed on. What its replica had as a standby is out of date. */
   sentByElected(replica: string, keys: readonly number[]): void {
-    this.#targets.sentByElected(replica, keys.filter(isUpKey), this.#nowMs);
+    const ups = keys.filter(isUpKey);
+    for (const [name, { targets }] of this.#senders) {
+      if (name === replica) targets.acquitAll();
+      else targets.acquit(ups);
+    }
   }
 
   /** Takes the keys of the `up` series in a standby's record, apart from those that it ends. */
@@ -125,21 +126,23 @@ export class SenderWatch {
     keys: Readonly<Record<'ups' | 'ended', readonly number[]>>,
     elected: ElectedProgress,
   ): void {
-    for (const up of keys.ended) this.#targets.ended(up);
-    const isLacking = this.#targets.sentByStandby(replica, keys.ups, elected, this.#nowMs);
-    const current = this.#senders.get(replica)?.current;
-    if (current !== undefined) current.hasOtherTargets ||= isLacking;
+    const targets = this.#senders.get(replica)?.targets;
+    targets?.dropped(keys.ups, elected, this.#nowMs);
+    targets?.acquit(keys.ended);
   }
 
   /** Returns a verdict for each replica once the first window has ended. */
   reports(): readonly SenderReport[] {
     if (this.#windows === 0) return [];
-    const seen = [...this.#senders].map(([replica, { before, current }]) => ({ replica, ...sum(before, current) }));
+    const seen = [...this.#senders].map(([replica, { before, current, targets }]) => ({
+      replica,
+      hasOtherTargets: targets.hasOtherTargets(this.#nowMs),
+      ...sum(before, current),
+    }));
     const slowestMs = Math.max(0, ...seen.map(({ floorMs }) => floorMs).filter(Number.isFinite));
     return seen.map((tally) => {
       const aheadMs = aheadBy(tally.floorMs, slowestMs);
-      const lostTargets = tally.hasOtherTargets ? this.#targets.lostTargets(this.#nowMs) : 0;
-      return { replica: tally.replica, verdict: decideVerdict(tally, aheadMs, seen.length), aheadMs, lostTargets };
+      return { replica: tally.replica, verdict: decideVerdict(tally, aheadMs, seen.length), aheadMs };
     });
   }
 
@@ -150,9 +153,9 @@ export class SenderWatch {
     const stale = timestampMs >= this.#windowFromMs + 2 * WATCH_WINDOW_MS;
     this.#windowFromMs = timestampMs;
     this.#windows = stale ? 0 : this.#windows + 1;
-    this.#targets.forget(timestampMs);
     for (const [replica, sender] of this.#senders) {
       if (stale || sender.current === undefined) this.#senders.delete(replica);
+      sender.targets.forget(timestampMs);
       sender.before = sender.current;
       sender.current = undefined;
     }
@@ -167,6 +170,7 @@ export class SenderWatch {
       lastMs: timestampMs,
       isRetry: false,
       checksums: [],
+      targets: new TargetComparison(),
     };
     this.#senders.set(replica, sender);
     return sender;
@@ -180,7 +184,6 @@ const NOTHING: Readonly<Tally> = {
   checks: 0,
   unevenChecks: 0,
   checkedAtMs: -Infinity,
-  hasOtherTargets: false,
 };
 
 function sum(before = NOTHING, current = NOTHING): Tally {
@@ -191,7 +194,6 @@ function sum(before = NOTHING, current = NOTHING): Tally {
     checks: before.checks + current.checks,
     unevenChecks: before.unevenChecks + current.unevenChecks,
     checkedAtMs: current.checkedAtMs,
-    hasOtherTargets: before.hasOtherTargets || current.hasOtherTargets,
   };
 }
 
@@ -204,7 +206,11 @@ function aheadBy(floorMs: number, slowestMs: number): number {
   return floorMs < 0 && aheadMs > CLOCK_TOLERANCE_MS ? aheadMs : 0;
 }
 
-function decideVerdict(tally: Tally, aheadMs: number, replicas: number): SenderVerdict {
+function decideVerdict(
+  tally: Tally & { readonly hasOtherTargets: boolean },
+  aheadMs: number,
+  replicas: number,
+): SenderVerdict {
   if (isShared(tally)) return 'shared';
   if (tally.hasOtherTargets) return 'other-targets';
   if (aheadMs > 0) return 'clock-ahead';

@@ -22,6 +22,6 @@ export function checkTargets(
   const runs = runsOf({ headers, value: record.value, replicaLabel }, settings);
   const upsThat = (haveEnded: boolean): number[] =>
     runs.keys.filter((key, run) => isUpKey(key) && (runs.scrapes[run]?.content === 'markers') === haveEnded);
-  const progress = { replica, reachedMs: replicas.get(replica)?.reachedMs ?? -Infinity, silentMs };
+  const progress = { reachedMs: replicas.get(replica)?.reachedMs ?? -Infinity, silentMs };
   watches.get(clusterId)?.sentByStandby(pair.replica, { ups: upsThat(false), ended: upsThat(true) }, progress);
 }

@@ -89,6 +89,67 @@ test('guests that only the standby of their host has, as after a rename, stay ou
   expect(timesOf(emitted(await run([...sending('a', 'f', [0, 120], of('m')), ...renamed])))).toEqual([]);
 });
 
+describe.each([[[]], [[70, 130, 200]]])(
+  'pairs that share a name, with takeovers at %j',
+  (takeovers: readonly number[]) => {
+    /** A replica scrapes a target, whose series come in one request with the `up` and in one without. */
+    const scraping = (replica: string, target: string, span: readonly number[], upLabels: string): TestRequest[] => [
+      ...sending(replica, `up of ${target}`, span, { upLabels }),
+      ...sending(replica, target, span),
+    ];
+    const outputOf = async (...parts: readonly TestRequest[][]): Promise<readonly string[]> =>
+      emitted(await run(parts.flat(), takeovers));
+    const every15 = (from: number, until: number): number[] => sending('', '', [from, until]).map(({ at }) => at);
+
+    test.each([
+      ['the value of a label', '1,region=us', '1,region=eu'],
+      ['a label that only one has', '2', '2,region=eu'],
+      ['one label beside those of their targets', '1,region=us,pod', '1,pod=db-0,region=eu'],
+    ])('each go on when different replicas die, if they differ in %s', async (_, ofUs, ofEu) => {
+      // The elected name never pauses for long enough to count as silent.
+      const us = [
+        scraping('a', 'us', [0, 300], ofUs),
+        scraping('a', 'db', [7, 300], ofUs),
+        scraping('b', 'us', [4, 60], ofUs),
+      ];
+      const output = await outputOf(...us, scraping('a', 'eu', [2, 100], ofEu), scraping('b', 'eu', [11, 300], ofEu));
+      expect(timesOf(output, 'us')).toEqual(every15(0, 300));
+      expect(timesOf(output, 'eu')).toEqual([...every15(2, 100), ...every15(131, 300)]);
+    });
+
+    test('one arrives although its replica of the elected name has not started, and goes back to that', async () => {
+      const us = [scraping('a', 'us', [0, 300], '1,region=us'), scraping('b', 'us', [4, 300], '1,region=us')];
+      const eu = [scraping('a', 'eu', [242, 300], '1,region=eu'), scraping('b', 'eu', [11, 300], '1,region=eu')];
+      const times = timesOf(await outputOf(...us, ...eu), 'eu');
+      expect(times).toEqual([...every15(41, 240), ...every15(257, 300)]);
+    });
+
+    describe.each([
+      ['an external label changes', '2,env=a', '2,env=b', undefined],
+      ['the label of one job changes', '1,team=a', '1,team=b', '1,team=c'],
+      ['one job gets a label', '1', '1,team=b', '1'],
+      ['one job loses its label', '1,team=a', '1', '1'],
+    ])('are not made up if %s', (_, before, after, ofOther) => {
+      const replica = (name: string, from: number, changesAt: number): TestRequest[] => [
+        ...scraping(name, 'old', [from, changesAt], before),
+        ...scraping(name, 'new', [changesAt, 600], after),
+        ...(ofOther === undefined ? [] : scraping(name, 'other', [from + 7, 600], ofOther)),
+      ];
+
+      test.each([
+        ['elected replica', 90, 544],
+        ['standby', 540, 94],
+      ])('on the %s first', async (_first, ofElected, ofStandby) => {
+        const output = await outputOf(replica('a', 0, ofElected), replica('b', 4, ofStandby));
+        expect([timesOf(output, 'old'), timesOf(output, 'new')]).toEqual([
+          every15(0, ofElected),
+          every15(ofElected, 600),
+        ]);
+      });
+    });
+  },
+);
+
 describe('a name beyond the budget', () => {
   const budget = Array.from({ length: MAX_NAMES_WITHOUT_UP }, (_, name) =>
     sending('a', 'f', [0, 1], { cluster: `db-${name}`, ...of('m') }),

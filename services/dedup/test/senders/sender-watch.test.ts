@@ -133,8 +133,8 @@ describe('SenderWatch', () => {
       { replica: 'b', delayMs: -19_000 },
     ]);
     expect(watch.reports()).toEqual([
-      { replica: 'a', verdict: 'ok', aheadMs: 0, lostTargets: 0 },
-      { replica: 'b', verdict: 'clock-ahead', aheadMs: 20_000, lostTargets: 0 },
+      { replica: 'a', verdict: 'ok', aheadMs: 0 },
+      { replica: 'b', verdict: 'clock-ahead', aheadMs: 20_000 },
     ]);
   });
 

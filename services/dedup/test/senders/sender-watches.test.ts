@@ -180,70 +180,19 @@ describe('a standby with targets of its own', () => {
   });
 });
 
-describe('targets that only a standby goes on sending', () => {
-  /** A replica scrapes some targets every 15 s, from one second until another. */
-  const scraping = (replica: string, targets: readonly string[], from = 0, until = 900): TestRequest[] =>
-    Array.from({ length: Math.ceil((until - from) / 15) }, (_, n) => from + 15 * n + (replica === 'a' ? 0 : 5)).map(
-      (at) => ({
-        at,
-        replica,
-        samples: targets.map((target): Sample => [`up of ${target}`, at]),
-      }),
-    );
-  // The elected replica keeps most of its targets, because a handover would otherwise end the loss.
-  const US = Array.from({ length: 30 }, (_, n) => `us-${n}`);
-  const STEADY = [...scraping('a', US), ...scraping('b', US)];
-  const EU = Array.from({ length: 3 }, (_, n) => `eu-${n}`);
-  const lostWith = async (...parts: readonly (readonly TestRequest[])[]): Promise<number> => {
-    const { text } = await runDedup(parts.flat());
-    return Number(/^tandem_dedup_lost_targets\{user="t",cluster="c"\} (\d+)$/mu.exec(text)?.[1]);
-  };
+describe('a job that the replicas rename one after the other', () => {
+  const scraping = (replica: string, renamedAt: number): readonly TestRequest[] =>
+    steps
+      .map((step) => step + (replica === 'a' ? 0 : 5))
+      .map((at) => ({ at, replica, samples: [[at < renamedAt ? 'up of old' : 'up of new', at]] }));
 
-  test('are counted as lost if the pod of the elected name has died in one of two regions', async () => {
-    expect(await lostWith(STEADY, scraping('a', EU, 0, 540), scraping('b', EU))).toBe(3);
-  });
-
-  test('are lost if two shards share a cluster', async () => {
-    expect(await lostWith(scraping('a', ['db']), scraping('b', ['web']))).toBe(1);
-  });
-
-  test('are lost beside a renamed target', async () => {
-    const renamed = [scraping('a', ['old'], 0, 300), scraping('a', ['new'], 300), scraping('b', ['old'])];
-    expect(await lostWith(STEADY, ...renamed, scraping('a', EU, 0, 300), scraping('b', EU))).toBe(3);
-  });
-
-  test.each<[string, ...(readonly TestRequest[])[]]>([
-    ['for the first minutes', STEADY, scraping('a', EU, 0, 660), scraping('b', EU)],
-    ['once the pod is back', STEADY, scraping('a', EU, 0, 150), scraping('a', EU, 840), scraping('b', EU)],
-    ['once the standby has dropped them too', STEADY, scraping('a', EU, 0, 150), scraping('b', EU, 0, 690)],
-    [
-      'if the elected replica has renamed them',
-      STEADY,
-      scraping('a', ['old'], 0, 300),
-      scraping('a', ['new'], 300),
-      scraping('b', ['old']),
-    ],
-    [
-      'if the standby has renamed them',
-      STEADY,
-      scraping('a', ['old']),
-      scraping('b', ['old'], 0, 300),
-      scraping('b', ['new'], 300),
-    ],
-    [
-      'if a restart has renamed them, and brought a failover',
-      scraping('a', ['old'], 0, 150),
-      scraping('a', ['new'], 330),
-      scraping('b', ['old']),
-    ],
-    [
-      'in a rolling restart',
-      scraping('a', EU, 0, 450),
-      scraping('a', EU, 840),
-      scraping('b', EU, 0, 60),
-      scraping('b', EU, 435),
-    ],
-  ])('are not lost %s', async (_, ...parts) => {
-    expect(await lostWith(...parts)).toBe(0);
+  test.each([
+    ['other-targets', 'the standby has yet to follow', 60, Infinity],
+    ['other-targets', 'the elected replica has yet to follow', Infinity, 60],
+    ['ok', 'the standby has followed', 60, 270],
+    ['ok', 'the elected replica has followed', 270, 60],
+  ])('gives the verdict %s if %s', async (verdict, _, ofElected, ofStandby) => {
+    const { verdicts } = await runDedup([...scraping('a', ofElected), ...scraping('b', ofStandby)]);
+    expect(verdicts).toEqual({ a: 'ok', b: verdict });
   });
 });

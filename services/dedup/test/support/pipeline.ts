@@ -64,6 +64,8 @@ export interface TestRequest {
   readonly isGuest?: true;
   /** The cluster whose sender has scraped the guests. */
   readonly host?: string;
+  /** The header `up-labels`, such as `2,region=eu,pod`. */
+  readonly upLabels?: string;
   readonly samples: readonly Sample[];
   readonly protocol?: BodyProtocol;
   /** The instance of all its series. Without it, each series is a target of its own. */
@@ -124,6 +126,7 @@ export function recordOf({ at, replica, replicaLabel, samples, ...more }: TestRe
       upSamples: samples.filter(([name]) => isUp(name) || name === 'up').length,
       ...(replicaLabel === undefined ? {} : { replicaLabel }),
       ...(more.host === undefined ? {} : { host: more.host }),
+      ...(more.upLabels === undefined ? {} : { upLabels: more.upLabels }),
     }),
   };
 }

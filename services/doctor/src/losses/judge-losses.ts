@@ -3,7 +3,7 @@ import { formatTime } from '@tandem/admin/text/times';
 import type { Finding } from '@tandem/api/common';
 import { formatSeconds, plural } from '@tandem/api/format';
 import type { Losses } from '@tandem/api/overview';
-import type { PairAudit, PairFinding } from '@tandem/api/pairs';
+import type { PairAudit } from '@tandem/api/pairs';
 import type { RejectRow, Rejects } from '@tandem/api/system';
 import { MAYBE_REPEAT } from '@tandem/forward';
 import type { Undelivered } from '@tandem/forward/admin';
@@ -17,8 +17,6 @@ import { DAY_MS, type Loss, sumOf } from './loss.ts';
 export interface LossEvidence extends Pick<Instances, 'instances' | 'problem'> {
   /** By `tenant/cluster`. Null for a pair that has no result. */
   readonly audits: ReadonlyMap<string, Pick<PairAudit, 'faults'> | null> | undefined;
-  /** What is wrong with the pairs now. */
-  readonly pairFindings?: readonly PairFinding[] | undefined;
   readonly ledger: Drops | undefined;
   readonly rejects: Omit<Rejects, 'total'> | undefined;
   readonly undelivered: readonly Undelivered[] | undefined;
@@ -32,7 +30,6 @@ export function judgeLosses(evidence: LossEvidence): Losses {
     ...countedLosses(instances, new Set(ledger?.drops.map(({ reason }) => reason))),
     ...gapsAhead(instances),
     ...ledgerLosses(evidence),
-    ...targetLosses(evidence),
     ...auditLosses(evidence),
     ...rejectLosses(evidence),
     ...undeliveredLosses(evidence),
@@ -70,13 +67,6 @@ function ledgerLosses({ ledger, nowMs }: LossEvidence): readonly Loss[] {
       };
     },
   );
-}
-
-function targetLosses({ pairFindings = [] }: LossEvidence): readonly Loss[] {
-  const [first, ...more] = pairFindings.filter(({ verdict }) => verdict === 'lost targets');
-  if (first === undefined) return [];
-  const what = first.problem.replace(/\.$/u, more.length === 0 ? '' : ', and it is not the only one');
-  return [{ what, remedy: 'The check "senders" has the remedy.', link: '#/pairs' }];
 }
 
 function auditLosses({ audits }: LossEvidence): readonly Loss[] {

@@ -34,7 +34,6 @@ export function lossesReader(context: DoctorContext, sources: LossSources): () =
       attempt(() => readUndelivered(log, prefix, now() - DAY_MS, AbortSignal.timeout(timeoutMs))),
     ]);
     const audits = pairs && new Map(pairs.pairs.map((pair) => [`${pair.tenant}/${pair.cluster}`, pairs.auditOf(pair)]));
-    const pairFindings = pairs?.pairs.flatMap(({ findings }) => findings);
-    return judgeLosses({ instances, problem, audits, pairFindings, ledger, rejects, undelivered, nowMs: now() });
+    return judgeLosses({ instances, problem, audits, ledger, rejects, undelivered, nowMs: now() });
   };
 }

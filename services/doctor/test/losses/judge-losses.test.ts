@@ -47,14 +47,6 @@ test.each<[string, Change]>([
 });
 
 test.each<[string, Change]>([
-  [
-    'Cluster t/c has lost 3 targets.',
-    {
-      pairFindings: [
-        { verdict: 'lost targets', health: 'failing', problem: 'Cluster t/c has lost 3 targets.', remedy: '' },
-      ],
-    },
-  ],
   ['The audit found 2 faults in t/c', { audits: new Map([['t/c', { faults: 2 }]]) }],
   ['1 record with up to 9 samples did not get into s (refused), last 3h', rejected(3 * 3_600_000)],
   ['up to 7 records that had not reached s, last 10m', counted('forward_lost_to_retention_records', { target: 's' })],

@@ -327,6 +327,7 @@ function buildHeaders(
     if (isOnlyLabel(roleOf(cluster))) headers.isLabel = true;
     if (labels.defaults !== undefined) headers.replicaLabel = labels.replicaLabel;
     if (isResuming === true) headers.resumed = true;
+    if (summary.upLabels !== undefined) headers.upLabels = summary.upLabels;
     Object.assign(headers, runHeaders);
     const listed = protocol === 'v1' ? counters?.headerOf(tenant, data) : undefined;
     if (listed !== undefined) headers.counters = listed;

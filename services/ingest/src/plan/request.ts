@@ -112,7 +112,8 @@ function withRecognised(
     return { ok: true, summary: { ...summary, identity: { ...identity, kind } } };
   const cluster = named.cluster ?? recognisedName({ site: identity.cluster ?? '', resource }, replica);
   if (cluster === '') return { ok: true, summary };
-  return { ok: true, summary: { ...summary, identity: { kind, cluster, replica }, isRecognised: true } };
+  const { upLabels } = scanned.summary;
+  return { ok: true, summary: { ...summary, identity: { kind, cluster, replica }, upLabels, isRecognised: true } };
 }
 
 function scanBy(

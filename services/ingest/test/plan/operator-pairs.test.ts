@@ -1,5 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
-import { inflate, type Protocol, readSamples, type TenantLabels } from '@tandem/remote-write';
+import {
+  inflate,
+  parseUpLabels,
+  type Protocol,
+  readSamples,
+  type TenantLabels,
+  type UpLabels,
+} from '@tandem/remote-write';
 
 import { Agents } from '../../src/agents.ts';
 import { Guests } from '../../src/guests.ts';
@@ -58,6 +65,29 @@ describe.each(['v1', 'v2'] as const)('the labels of the Prometheus Operator in %
       const specs = [from(site, { prometheus }), from(site, { prometheus }, 'other')];
       expect(sendersOf(specs, { labels })).toEqual([[name, POD, 'prometheus_replica']]);
       expect(planOf(specs, { labels }).untouched).toBe(true);
+    });
+
+    describe('tell dedup what their `up` series have in common', () => {
+      const up = (more: SeriesSpec['labels']): SeriesSpec => from(undefined, { region: 'eu', ...more }, 'up');
+      const upLabelsOf = (...specs: readonly SeriesSpec[]): UpLabels | undefined => {
+        const [text] = headersIn(planOf(specs, { labels })).map(({ upLabels }) => upLabels);
+        return text === undefined ? undefined : parseUpLabels(text);
+      };
+
+      it('whatever the replica, the target and the other series are', () => {
+        const other = up({ prometheus_replica: 'prometheus-k8s-1', job: 'k', instance: 'n' });
+        expect(upLabelsOf(other, from(undefined, { region: 'own' }), from('guest'))).toEqual(upLabelsOf(up({})));
+        expect(upLabelsOf(up({ region: 'us' }))).not.toEqual(upLabelsOf(up({})));
+      });
+
+      it('and in which labels they differ', () => {
+        const both = upLabelsOf(up({ pod: 'a', team: 't' }), up({ pod: 'b', job: 'k' }));
+        expect(both).toEqual({ ...upLabelsOf(up({})), jobs: 2, varying: [expect.any(String), expect.any(String)] });
+      });
+
+      it('unless there is none', () => {
+        expect(upLabelsOf(from('eu'))).toBeUndefined();
+      });
     });
 
     it('keep Kubernetes clusters, resources and shards apart in one request', () => {

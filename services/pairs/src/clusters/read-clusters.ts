@@ -203,8 +203,6 @@ export interface ReplicaStatus extends ReplicaScore {
   readonly verdict: string | null;
   /** The clock skew in ms, or 0 if its clock is not ahead. */
   readonly aheadMs: number;
-  /** How many targets it has kept sending for minutes while the elected replica has not. */
-  readonly lostTargets: number;
   /** For how long it usually sends nothing, or 0 if unknown. */
   readonly usualPauseMs: number;
 }
@@ -216,20 +214,8 @@ function replicaStatuses({ replicas, heardAtMs, verdicts }: Cluster): readonly R
   return seen
     .map((life) => {
       const { replica, lastRecordMs } = life;
-      const {
-        verdict = null,
-        aheadMs = 0,
-        lostTargets = 0,
-      } = verdicts.find((entry) => entry.replica === replica) ?? {};
-      return {
-        replica,
-        lastRecordMs,
-        ...scores(replica),
-        verdict,
-        aheadMs,
-        lostTargets,
-        usualPauseMs: life.expectedPauseMs,
-      };
+      const { verdict = null, aheadMs = 0 } = verdicts.find((entry) => entry.replica === replica) ?? {};
+      return { replica, lastRecordMs, ...scores(replica), verdict, aheadMs, usualPauseMs: life.expectedPauseMs };
     })
     .toSorted((a, b) => (a.replica < b.replica ? -1 : 1));
 }

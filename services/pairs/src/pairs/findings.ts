@@ -1,5 +1,5 @@
 import { formatSpan, formatTime } from '@tandem/admin/text/times';
-import { counted, shorten } from '@tandem/admin/text/words';
+import { shorten } from '@tandem/admin/text/words';
 import type { Finding } from '@tandem/api/common';
 import type { Pair, PairFinding } from '@tandem/api/pairs';
 import type { Sender } from '@tandem/records';
@@ -50,12 +50,6 @@ const VERDICTS = {
     health: 'failing',
     says: 'replicas from different shards of the Prometheus Operator, of which only one is elected',
     remedy: 'The other shards lose samples. Put $(SHARD) into the value of the cluster label in externalLabels.',
-  },
-  'lost targets': {
-    health: 'failing',
-    says: 'scrape targets whose samples are lost, because only a standby sends them',
-    remedy:
-      'If the replicas are one pair, give both the same targets, and check their service discovery. If two pairs or shards share this name, start the replica that has stopped, and give each pair a name of its own:',
   },
   gaps: {
     health: 'failing',
@@ -112,7 +106,6 @@ export interface Problem {
   /** A replica that has stopped sending. */
   readonly silent?: string;
   readonly aheadMs?: number;
-  readonly lostTargets?: number;
   readonly completeMs?: number;
   /** Whether relabeling at the door could explain a silence. */
   readonly mayBeRelabeled?: boolean;
@@ -120,28 +113,16 @@ export interface Problem {
 
 export function finding(
   { tenant, cluster }: ClusterName,
-  { kind, replica, silent, aheadMs, lostTargets, completeMs, mayBeRelabeled = false }: Problem,
+  { kind, replica, silent, aheadMs, completeMs, mayBeRelabeled = false }: Problem,
 ): PairFinding {
   const { health, says, remedy } = VERDICTS[kind];
   const ahead = aheadMs === undefined ? '' : `, by ${formatSpan(aheadMs)}`;
-  const count = lostTargets === undefined ? '' : `${counted(lostTargets, 'target')} of `;
-  const detail = replica === undefined ? '' : ` (${count}${shorten(replica)}${ahead})`;
+  const detail = replica === undefined ? '' : ` (${shorten(replica)}${ahead})`;
   const complete = completeMs === undefined ? '' : `, and is complete up to ${formatTime(completeMs)}`;
   const lost = silent === undefined ? '' : `, and ${shorten(silent)} is silent`;
   const problem = `Cluster ${shorten(tenant)}/${shorten(cluster)} has ${says}${detail}${lost}${complete}.`;
   const link = `#/pairs/${encodeURIComponent(tenant)}/${encodeURIComponent(cluster)}`;
-  const advice = mayBeRelabeled ? `${remedy} ${MAYBE_RELABELED}` : remedy;
-  const paste = kind === 'lost targets' ? { paste: ownNameFor(replica ?? '') } : {};
-  return { verdict: kind, health, problem, remedy: advice, ...paste, link };
-}
-
-/** Matches the name of a pod of the Prometheus Operator, and captures its shard. */
-export const OPERATOR_POD = /^(?:prometheus|prom-agent)-.+?(?:-shard-(\d+))?-\d+$/u;
-
-/** Returns the lines that name a replica's pair, for its Prometheus resource or for its prometheus.yml. */
-function ownNameFor(replica: string): string {
-  const line = 'cluster: prod-eu # another value in each pair';
-  return OPERATOR_POD.test(replica) ? `externalLabels:\n  ${line}` : `global:\n  external_labels:\n    ${line}`;
+  return { verdict: kind, health, problem, remedy: mayBeRelabeled ? `${remedy} ${MAYBE_RELABELED}` : remedy, link };
 }
 
 /** More findings of one kind than this become a single one. */
@@ -158,16 +139,7 @@ export function pairFindings(pairs: readonly Pair[]): readonly Finding[] {
       return found.map(({ verdict: _verdict, ...rest }) => ({ ...rest, ...harm }));
     }
     const link = `#/pairs?verdict=${encodeURIComponent(kind)}`;
-    return [
-      {
-        health,
-        problem: `${found.length} clusters have ${says}.`,
-        remedy: first.remedy,
-        ...(first.paste !== undefined && { paste: first.paste }),
-        link,
-        ...harm,
-      },
-    ];
+    return [{ health, problem: `${found.length} clusters have ${says}.`, remedy: first.remedy, link, ...harm }];
   });
 }
 

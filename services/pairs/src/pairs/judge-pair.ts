@@ -7,7 +7,7 @@ import { isGone, overdueAfterMs, quietLimitMs } from '../clusters/gone-replicas.
 import { type ClusterState, type ReplicaStatus, withoutGuests } from '../clusters/read-clusters.ts';
 import type { SampledCluster } from '../senders/judge-senders.ts';
 import type { Relabeled } from '../senders/relabeling.ts';
-import { finding, OPERATOR_POD, type Problem } from './findings.ts';
+import { finding, type Problem } from './findings.ts';
 import type { ClusterElections } from './recent-elections.ts';
 
 interface Circumstances extends ClusterElections {
@@ -159,10 +159,7 @@ function withSampled(
     ...sampled.unlike(state.replica ?? '').map((replica) => ({ kind: 'other targets', replica }) as const),
   ];
   const isNamed = (one: Problem): boolean =>
-    problems.some(
-      ({ kind, replica }) =>
-        replica === one.replica && (kind === one.kind || (kind === 'lost targets' && one.kind === 'other targets')),
-    );
+    problems.some(({ kind, replica }) => kind === one.kind && replica === one.replica);
   const all = [...early.filter((one) => !isNamed(one)), ...problems];
   const ageMs = nowMs - (state.electedAtMs ?? 0);
   // A peer that has sent is not waited for, although its end has just caused an election.
@@ -175,14 +172,13 @@ function withSampled(
 /** Ingest separates shards only if the cluster label has the Operator's own value. */
 function shardProblems(replicas: readonly ReplicaStatus[]): readonly Problem[] {
   const shards = replicas.flatMap(({ replica }) => {
-    const pod = OPERATOR_POD.exec(replica);
+    const pod = /^(?:prometheus|prom-agent)-.+?(?:-shard-(\d+))?-\d+$/u.exec(replica);
     return pod === null ? [] : [pod[1] ?? '0'];
   });
   return new Set(shards).size > 1 ? [{ kind: 'several shards' }] : [];
 }
 
-function senderProblems({ replica, verdict, aheadMs, lostTargets }: ReplicaStatus): readonly Problem[] {
-  if (lostTargets > 0) return [{ kind: 'lost targets', replica, lostTargets }];
+function senderProblems({ replica, verdict, aheadMs }: ReplicaStatus): readonly Problem[] {
   if (verdict === 'shared') return [{ kind: 'shared name', replica }];
   if (verdict === 'other-targets') return [{ kind: 'other targets', replica }];
   return verdict === 'clock-ahead' ? [{ kind: 'clock ahead', replica, aheadMs }] : [];

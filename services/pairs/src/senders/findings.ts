@@ -38,13 +38,18 @@ export function namesakesFinding([one, other]: readonly [Copy, Copy]): Finding {
     label === undefined
       ? 'scrape different targets'
       : `differ in the label ${shorten(label)} (${shorten(ofOne)}, ${shorten(ofOther)})`;
-  return failing(
-    `Two pairs have the name ${shorten(one.sender.cluster ?? '')}, and ${difference}. They share one election, so the samples of one stop if its replica of the elected name does.`,
+  const outcome =
+    label === undefined
+      ? 'the samples of one stop if its replica of the elected name does'
+      : 'nobody is paged if one stops';
+  const finding = failing(
+    `Two pairs have the name ${shorten(one.sender.cluster ?? '')}, and ${difference}. They share one election, so ${outcome}.`,
     {
       remedy: 'Give each Kubernetes cluster a name of its own. Put this into the spec of each Prometheus resource:',
       paste: ['externalLabels:', `  cluster: ${scalar(ofOne)} # ${scalar(ofOther)} in the other one`].join('\n'),
     },
   );
+  return label === undefined ? finding : { ...finding, health: 'warning' };
 }
 
 export function loopFinding({ sender }: Copy): Finding {

@@ -38,7 +38,7 @@ describe('sender verdicts', () => {
   it('say that a standby is silent, although dedup’s last verdict on it is ok', async () => {
     const heard = { a: T0 + MINUTE, b: T0 };
     const replicas = Object.entries(heard).map(([replica, lastRecordMs]) => storedReplica(replica, lastRecordMs));
-    const verdicts = replicas.map(({ replica }) => ({ replica, verdict: 'ok', aheadMs: 0, lostTargets: 0 }));
+    const verdicts = replicas.map(({ replica }) => ({ replica, verdict: 'ok', aheadMs: 0 }));
     await log.append([clusterOutput({ heardAtMs: heard.a, replicas, verdicts })]);
     expect((await list()).text).toMatch(/ b: silent$/mu);
     expect((await show('prod')).text).toMatch(/^b .* silent$/mu);
@@ -53,7 +53,6 @@ describe('sender verdicts', () => {
       replica,
       verdict: said,
       aheadMs,
-      lostTargets: 0,
     });
     const some = [verdict('a', 'ok'), verdict('b', 'shared'), verdict('c', 'clock-ahead', 21_000)];
     await log.append([

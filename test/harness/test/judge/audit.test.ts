@@ -89,6 +89,7 @@ const QUIET = {
   own: null,
   upAtMs: null,
   lastTarget: null,
+  sites: null,
   merge: null,
   verdicts: [],
   shards: 1,

@@ -51,6 +51,11 @@ export const SAMPLES_GROUPS = {
     ),
     upSamples: header('up-samples', COUNT, 'The number of `up` samples, unless there is none.'),
     downSamples: header('down-samples', COUNT, 'The number of `up` samples with the value 0, unless there is none.'),
+    upLabels: header(
+      'up-labels',
+      TEXT,
+      'For a pair of the Prometheus Operator, the number of jobs among the live `up` series, and hashes of their labels: `name=value` if all agree, or else `name`.',
+    ),
     replicaLabel: header('replica-label', TEXT, 'The label to remove, if the tenant has its own.'),
     isLabel: header(
       'label',

@@ -60,7 +60,6 @@ function convertCluster(old: OldCluster, { headers, timestampMs }: LogRecord, he
     ...old,
     heardAtMs,
     replicas: convertLives(old.replicas, headers['pulses']),
-    verdicts: old.verdicts.map((verdict) => ({ ...verdict, lostTargets: 0 })),
     unheardMs,
     behindMs: numberIn(headers, 'behind-ts'),
     hasSenders: ownMs !== 0 && !(mayBeLabel && old.shards === 1),
@@ -68,6 +67,7 @@ function convertCluster(old: OldCluster, { headers, timestampMs }: LogRecord, he
     upAtMs,
     lastTarget,
     merge: old.shards > 1 ? null : mergeOf(headers, times),
+    sites: null,
   });
 }
 

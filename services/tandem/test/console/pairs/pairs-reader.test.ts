@@ -53,7 +53,7 @@ const pods = (first: string, second: string): Partial<Cluster> => ({
   replicas: [replica(first), replica(second)],
 });
 const judged = (verdict: string): Partial<Cluster> => ({
-  verdicts: [{ replica: 'b', verdict, aheadMs: 7000, lostTargets: 0 }],
+  verdicts: [{ replica: 'b', verdict, aheadMs: 7000 }],
 });
 
 describe('the reader of pairs', () => {
@@ -89,21 +89,6 @@ describe('the reader of pairs', () => {
     ['a vacancy', { replica: null, replicas: [] }, ['vacant']],
   ])('judges %s', async (_name, over, expected) => {
     expect(verdicts(await read([pair(over)]))).toEqual(expected);
-  });
-
-  it.each([
-    ['prometheus-k8s-', /^externalLabels:\n {2}cluster: /u],
-    ['server-', /^global:\n {2}external_labels:\n {4}cluster: /u],
-  ])('fails for the lost targets of %s1, counts them, and has the lines that name a pair', async (prefix, paste) => {
-    const lost = { replica: `${prefix}1`, verdict: 'other-targets', aheadMs: 0, lostTargets: 12 };
-    const { findings } = await read([pair({ ...pods(`${prefix}0`, `${prefix}1`), verdicts: [lost] })]);
-    expect(findings).toMatchObject([
-      {
-        health: 'failing',
-        problem: expect.stringContaining(`only a standby sends them (12 targets of ${prefix}1)`),
-        paste: expect.stringMatching(paste),
-      },
-    ]);
   });
 
   it('says how far a cluster that is behind is complete, until it falls silent', async () => {

@@ -138,7 +138,7 @@ describe.each(['dedup: {}', 'dedup: { labels: prometheus-operator }'])('the Oper
       })),
     );
     const said = await firstSaid(new Site(servers, undefined, config), 57);
-    expect(said).toMatch(/^failing: .*differ in the label region \(eu, us\).*externalLabels:\n {2}cluster: eu # us /su);
+    expect(said).toMatch(/^warning: .*differ in the label region \(eu, us\).*externalLabels:\n {2}cluster: eu # us /su);
   });
 
   test.each([
