@@ -123,3 +123,26 @@ describe('an odd character in another file', () => {
     expect(outcome.ok && outcome.warnings).toContainEqual(odd(3));
   });
 });
+
+describe('a key that has been removed', () => {
+  test.each([
+    ['seam_window', 'dedup: { seam_window: 2m }'],
+    ['fill_up', 'dedup: { fill_up: any }'],
+    ['fill_up', 'dedup: { overrides: [{ tenant: a, fill_up: any }] }'],
+    ['fill_new_targets', 'dedup: { fill_new_targets: true }'],
+    ['watermark_early', 'dedup: { watermark_early: false }'],
+    ['merge_tenants', target('merge_tenants: true')],
+    ['retry_after', 'ingest: { retry_after: 5s }'],
+  ])('%s leads to the changelog, and not to a key of a similar name, in %j', (key, text) => {
+    const { problems } = inspected(text);
+    expect(problems).toContain(`unknown key "${key}"`);
+    expect(problems).toMatch(/: it has been removed; delete it, and see CHANGELOG\.md$/u);
+  });
+
+  test.each([target('tls: {}'), alertmanager('static_configs: [{ targets: ["a:9093"] }], tls: {}')])(
+    'tls leads to tls_config in %j',
+    (text) => {
+      expect(inspected(text).problems).toContain('did you mean "tls_config"?');
+    },
+  );
+});
