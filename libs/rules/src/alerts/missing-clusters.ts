@@ -55,8 +55,10 @@ export function withoutMissing(
 ): readonly Alert[] {
   const { planned, timeMs, before, results } = found;
   const { clusters } = missing;
-  const names = new MissingNames(missing);
-  const concernOf = concernsOf(found, missing, names);
+  let origins: Origins | undefined;
+  const originsOnce = (): Origins | undefined => (origins ??= found.origins());
+  const names = new MissingNames(missing, originsOnce);
+  const concernOf = concernsOf({ ...found, origins: originsOnce }, missing, names);
   const newestMs = Math.max(...clusters.values());
   const stays = (alert: Alert): boolean => {
     const cluster = names.clusterOf(alert.labels);
@@ -79,9 +81,13 @@ class MissingNames {
   readonly #missing: Missing;
   readonly #partial: ReadonlySet<string>;
   #listed: string | undefined;
+  readonly #origins: Found['origins'];
+  /** The names that the series of missing clusters bear. They differ from a cluster's own if its URL gives that. */
+  #borne: ReadonlySet<string> | undefined;
 
-  constructor(missing: Missing) {
+  constructor(missing: Missing, origins: Found['origins']) {
     this.#missing = missing;
+    this.#origins = origins;
     this.#partial = new Set([...missing.clusters.keys()].flatMap(partialNamesOf));
   }
 
@@ -95,7 +101,10 @@ class MissingNames {
     const { label, clusters } = this.#missing;
     const cluster = clusterOfSeries(labels, label);
     const named = [cluster, pairOfSeries(labels, label)].find((name) => clusters.has(name));
-    return named ?? (labelValue(labels, label) === '' || this.isPartial(labels) ? '' : cluster);
+    if (named !== undefined) return named;
+    if (labelValue(labels, label) === '' || this.isPartial(labels)) return '';
+    this.#borne ??= new Set(this.#origins()?.missing.map((series) => clusterOfSeries(series.labels, label)));
+    return this.#borne.has(cluster) && !this.#partial.has(cluster) ? '' : cluster;
   }
 
   /**

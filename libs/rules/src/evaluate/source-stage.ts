@@ -236,12 +236,22 @@ export class SourceStage {
 
   /**
    * Returns the cluster that a sender's own series are of. That is the sender's name, unless ingest has recognised the
-   * Operator's labels: the series of `eu//monitoring/k8s` are then of `eu`.
+   * Operator's labels: the series of `eu//monitoring/k8s` are then of `eu`. A sender whose URL gives it another name
+   * than its label has the label of most of its series, if no other sender has that.
    */
   clusterOfSender(sender: string): string {
-    if (this.#clusterLabel !== SITE_LABEL || sender === '' || this.#shares.has(sender)) return sender;
-    const site = siteOfPair(sender);
-    return this.#shares.get(site)?.has(sender) === true || partsOfName(sender) !== undefined ? site : sender;
+    if (this.#clusterLabel === '' || sender === '' || this.#shares.has(sender)) return sender;
+    if (this.#clusterLabel === SITE_LABEL) {
+      const site = siteOfPair(sender);
+      if (this.#shares.get(site)?.has(sender) === true || partsOfName(sender) !== undefined) return site;
+    }
+    let largest: Share | undefined;
+    for (const byPair of this.#shares.values()) {
+      const share = byPair.get(sender);
+      if (share !== undefined && share.series > (largest?.series ?? 0)) largest = share;
+    }
+    const label = largest?.cluster ?? '';
+    return label !== '' && this.#shares.get(label)?.size === 1 ? label : sender;
   }
 
   clusterOf(series: number): string {
