@@ -13,6 +13,7 @@ import { benchEvents, EVENT_SUBJECTS, SERIES_PER_SHARD } from './events/benchmar
 import { EVENT_IDS } from './events/events.ts';
 import { benchOwnEvents } from './events/own/benchmark.ts';
 import { OWN_EVENT_IDS } from './events/own/events.ts';
+import { benchFederate } from './federate/benchmark.ts';
 import { benchHistory } from './history/benchmark.ts';
 import { benchEpisodes } from './history/episodes.ts';
 import { benchIngest } from './ingest/cost.ts';
@@ -51,6 +52,7 @@ const PARTS = Object.keys(INGEST_PARTS) as PartId[];
 const ROLLUP_PARTS = ['rates', 'wide', 'waits', 'slo'] as const;
 const SLOS = 100;
 const SERIES = '100000,1000000';
+const FEDERATED_SERIES = '10000,200000';
 const CLUSTERS = '1,10,100';
 const INSTANCES = '1,2,4';
 const SCALE_OUT = { series: 1_000_000, clusters: 200, warmUpSeconds: 180, seconds: 60 };
@@ -83,6 +85,7 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
   history  startup time, memory and query latency of alerts with a month of decisions
   episodes searches in a million episodes of the history, and the delay of a page beside them
   rollup   CPU and memory of recording rules, compared with vmagent and Prometheus
+  federate CPU of a scrape of /federate, compared with Prometheus
   alerting CPU, memory and delay of alerting rules for each cluster, compared with Prometheus
   start    time until up and alerts are ready on both logs, compared with Prometheus and Alertmanager
 
@@ -100,7 +103,8 @@ const USAGE = `usage: npm run bench -- <name> [--rounds=<n>] [--samples=<n>]
 These flags change what is measured. Lists are comma-separated:
   --series     series counts for all, aggregates and topic, and for rates, wide and waits of rollup (default ${SERIES});
                a million needs two idle cores and a lot of memory;
-               or per replica for paced (default ${PACED.series})
+               or per replica for paced (default ${PACED.series});
+               or for federate (default ${FEDERATED_SERIES}), which runs without Prometheus if --subjects is given
   --loads      loads of paced and path: ${LOADS.join(', ')}
   --variants   further programs of paced: ${VARIANT_IDS.join(', ')}
   --threads    thread counts that path compares, in place of its programs
@@ -305,6 +309,9 @@ if (
   if (rollupParts?.includes('wide')) await show(await benchWide(series, report));
   if (rollupParts?.includes('waits')) await show(await benchWaits(series, report));
   if (rollupParts?.includes('slo')) await show(await benchSlos(slos, report));
+} else if (name === 'federate') {
+  const hasPrometheus = values.subjects === undefined;
+  await show(await benchFederate({ series: numbers(values.series ?? FEDERATED_SERIES), hasPrometheus, report }));
 } else if (name === 'start') {
   await show(await benchStart({ rounds, hasLargeLog: true, report }));
 } else {

@@ -8,6 +8,7 @@ import { type DedupResult, renderDedup } from './dedup/benchmark.ts';
 import { type EmailResult, renderEmail } from './email/benchmark.ts';
 import { type OwnEventsResult, renderOwnEvents } from './events/own/report.ts';
 import { type EventsResult, renderEvents } from './events/report.ts';
+import { type FederateResult, renderFederate } from './federate/benchmark.ts';
 import { type HistoryResult, renderHistory } from './history/benchmark.ts';
 import { type IngestResult, renderIngest } from './ingest/cost.ts';
 import { type IngestGrowthResult, renderIngestGrowth } from './ingest/growth.ts';
@@ -48,6 +49,7 @@ interface Results {
   readonly 'rollup-slo': SloResult;
   readonly 'rollup-wide': WideResult;
   readonly 'rollup-waits': WaitsResult;
+  readonly federate: FederateResult;
   readonly start: StartResult;
 }
 
@@ -74,6 +76,7 @@ const REPORTS: { [Name in keyof Results]: [title: string, render: (result: Resul
   'rollup-slo': ['SLOs', renderSlos],
   'rollup-wide': ['Wide rules', renderWide],
   'rollup-waits': ['Requests beside a wide rule', renderWaits],
+  federate: ['Federation', renderFederate],
   start: ['Start time', renderStart],
 };
 

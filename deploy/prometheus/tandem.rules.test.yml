@@ -801,7 +801,7 @@ tests:
   - name: TandemFederationFull
     interval: 1m
     input_series:
-      - series: tandem_rollup_federated_refused_samples_total{instance="a"}
+      - series: tandem_rollup_federated_refused_selectors_total{instance="a"}
         values: 0x10 60+60x20
     alert_rule_test:
       - { alertname: TandemFederationFull, eval_time: 14m, exp_alerts: [] }
@@ -810,7 +810,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: 'Series are missing from /federate at a.'
+              summary: 'Scrapes of /federate fail for lack of room at a.'
               runbook: docs/runbook.md#tandemfederationfull
 
   - name: TandemNotificationsFailing

@@ -437,11 +437,11 @@ groups:
           runbook: docs/runbook.md#tandemevaluationsmissed
 
       - alert: TandemFederationFull
-        expr: rate(tandem_rollup_federated_refused_samples_total[10m]) > 0
-        for: 5m
+        expr: rate(tandem_rollup_federated_refused_selectors_total[5m]) > 0
+        for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'Series are missing from /federate at {{ $labels.instance }}.'
+          summary: 'Scrapes of /federate fail for lack of room at {{ $labels.instance }}.'
           runbook: docs/runbook.md#tandemfederationfull
 
   - name: tandem-alerts

@@ -50,8 +50,8 @@ export function renderWide({ sizes }: WideResult): readonly string[] {
   ]);
   return [
     `\`npm run bench -- rollup --parts=wide\` records \`${EXPRESSION}\` over series with 11 labels. The CPU is that of the
-first evaluation, and the mean of the next ${EVALUATIONS}. Tandem's includes reading a scrape from an embedded log and
-filling \`/federate\`. Prometheus has stored one scrape beforehand, and stores the results.`,
+first evaluation, and the mean of the next ${EVALUATIONS}. Tandem's includes reading a scrape from an embedded log.
+Prometheus has stored one scrape beforehand, and stores the results.`,
     table(['results', 'first, CPU s', 'later, CPU s', 'peak, MiB', 'load average'], rows),
   ];
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type Log, topicName } from '@tandem/log';
 import { HEADER, isBody } from '@tandem/records';
 import { inflate, readSamples } from '@tandem/remote-write';
-import { delay, launchTandem, type TandemPeer, tempDir, until } from '@tandem/testing';
+import { launchTandem, type TandemPeer, tempDir } from '@tandem/testing';
 
 import { cpuOf, cpuSeconds, peakMemoryOf } from '@tandem/system-tests/harness/measure/process-usage';
 import { holdTime } from '@tandem/system-tests/harness/stage/hold-time';
@@ -12,7 +12,7 @@ import { readTopic } from '@tandem/system-tests/harness/stage/topics';
 import { openLogOf, PREFIX, SAMPLES_TOPIC } from '../../log.ts';
 import { appendScrape, CONFIG, RULE_FILE, untilPlaced, untilRecorded, watermarksAt } from '../run-tandem.ts';
 import type { Scrapes } from '../scrapes.ts';
-import { EVALUATIONS, mainThreadMs, ruleFile, type WideRun } from './work.ts';
+import { EVALUATIONS, ruleFile, type WideRun } from './work.ts';
 
 const POLL_MS = 100;
 const MAX_BODY_BYTES = 1 << 26;
@@ -49,7 +49,6 @@ async function measure(peer: TandemPeer, log: Log, scrapes: Scrapes): Promise<Wi
   for (let scrape = 0; scrape <= EVALUATIONS; scrape++) {
     await appendScrape(log, scrapes, scrape, fromMs + scrape * scrapeMs);
     await untilRecorded(peer, log, fromMs + (scrape + 1) * scrapeMs, POLL_MS);
-    await untilFederated(pid);
     cpu.push(cpuSeconds(await cpuOf(pid)));
   }
   await expectResults(log, scrapes, fromMs + (EVALUATIONS + 1) * scrapeMs);
@@ -59,16 +58,6 @@ async function measure(peer: TandemPeer, log: Log, scrapes: Scrapes): Promise<Wi
     cpuSeconds: ((cpu.at(-1) ?? NaN) - first) / EVALUATIONS,
     peakBytes: await peakMemoryOf(pid),
   };
-}
-
-/** `/federate` reads the results after they are recorded, so this waits until the main thread has become idle. */
-async function untilFederated(pid: number): Promise<void> {
-  const isIdle = async (): Promise<boolean> => {
-    const beforeMs = mainThreadMs(pid);
-    await delay(500);
-    return mainThreadMs(pid) - beforeMs < 15;
-  };
-  await until(isIdle, { what: 'an idle main thread', timeoutMs: 300_000 });
 }
 
 /** All values are integers, so their sum is exact. */

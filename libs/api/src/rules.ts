@@ -22,7 +22,7 @@ export const RULE_HEALTH: Readonly<Record<RuleState, Health>> = {
 
 export interface RuleRow {
   readonly id: string;
-  /** Empty for the outputs of stream aggregations, and for raw series that are federated. */
+  /** Empty for the outputs of stream aggregations. */
   readonly name: string;
   readonly expression: string;
   readonly labels: LabelPairs;

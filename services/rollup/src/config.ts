@@ -1,30 +1,32 @@
 import { notifierKeys } from '@tandem/notifier/config';
+import { formatProblem, parseSelector } from '@tandem/promql/syntax';
 import { perClusterSection, ruleFileKeys, ruleSetKeys } from '@tandem/rule-sources/config';
-import { duration, filePath, section, url } from '@tandem/runtime/config';
+import { duration, filePath, ignored, section, url } from '@tandem/runtime/config';
 import { z } from 'zod';
+
+const selector = z.string().superRefine((text, context) => {
+  const parsed = parseSelector(text);
+  if (!parsed.ok) context.addIssue({ code: 'custom', message: formatProblem(text, parsed.problem) });
+});
 
 /** The `rollup.federate` section of the configuration. */
 const federateSection = section({
   match: z
-    .array(z.string().min(1))
+    .array(selector)
     .default([])
     .describe(
-      'Selectors for raw series that /federate serves in addition to rule output, sampled at each evaluation. They are not forwarded to the stores a second time.',
+      'Selectors that are kept warm for all tenants, so that their first scrape need not wait for the log to be read. Write them as in match[].',
     ),
-  match_limit: z
-    .int()
-    .min(1)
-    .default(10_000)
-    .describe('Maximum series per selector and tenant. A selector that exceeds it returns no series.'),
+  match_limit: ignored('the memory budget bounds the series of /federate'),
   lookback: duration({ min: '1s', max: '1h' })
     .prefault('5m')
     .describe('Maximum age of the newest sample of a series, like Prometheus’ --query.lookback-delta.'),
   max_series: z
     .int()
     .min(1)
-    .default(200_000)
+    .optional()
     .describe(
-      'Maximum series in memory across all tenants, at about 1 KB each. Samples of further series are dropped and counted.',
+      'Maximum series in memory across all tenants. Beyond it, scrapes of the largest selector get a 503. By default only the memory budget bounds them.',
     ),
   timeout: duration({ min: '100ms', max: '5m' })
     .prefault('10s')

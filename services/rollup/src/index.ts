@@ -1,4 +1,3 @@
-export { createFederation, type Federation, type FederationOptions } from './federate/federation.ts';
 export { hasSavedLeaves } from '@tandem/rules/groups';
 export { hasLongWindows } from './long-windows/long-windows.ts';
 export type { SeriesLayout } from './long-windows/series-owner.ts';

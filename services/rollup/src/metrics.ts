@@ -142,10 +142,10 @@ export const ROLLUP_METRICS = {
   }),
   federatedSeriesLimit: gauge({
     name: 'tandem_rollup_federated_series_limit',
-    help: 'Limit on the series held for /federate.',
+    help: 'Limit on the series held for /federate. It is +Inf if only the memory budget bounds them.',
   }),
   federatedRefused: counter({
-    name: 'tandem_rollup_federated_refused_samples_total',
-    help: 'Samples missing from /federate because its series limit was reached.',
+    name: 'tandem_rollup_federated_refused_selectors_total',
+    help: 'Times that the series of a selector of /federate did not fit, so that its scrapes failed.',
   }),
 };

@@ -60,8 +60,9 @@ export function checkIntervalOf({ tickMs }: RollupSettings): number {
 }
 
 export interface FederationSettings extends Pick<RollupSettings, 'maxDecodedBytes'> {
-  /** Full name of the topic `rollups`. */
-  readonly topic: string;
+  readonly topics: Pick<RollupSettings['topics'], 'deduped' | 'rollups'>;
+  /** The selectors that are followed from the start, without a scrape. */
+  readonly warm: readonly string[];
   /** The maximum age of a series' newest sample. */
   readonly lookbackMs: number;
   readonly maxSeries: number;

@@ -282,7 +282,7 @@ export class Pipeline {
   }
 
   get #rules(): RollupRules {
-    return { groups: this.groups, federatedOnly: new Set(), external: this.external };
+    return { groups: this.groups, external: this.external };
   }
 }
 

@@ -70,7 +70,7 @@ describeWith('worker pairs, a Tandem in each of two regions, and a global Tandem
   const launchPair = async (cluster: string, region: TandemPeer, targets: SteppingTargets): Promise<Pair> => {
     const launchWorker = async (replica: string): Promise<PrometheusPeer> => {
       const documented = parse(
-        documentedFile(PAGE, 'prometheus.yml', {
+        documentedFile(PAGE, 'worker.yml', {
           'eu-1': cluster,
           '__replica__: a': `__replica__: ${replica}`,
           'http://tandem-eu:9460': region.url,

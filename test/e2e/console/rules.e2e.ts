@@ -250,8 +250,8 @@ describeWithBrowser('the Rules page', () => {
     await browser.open('#/rules');
     await browser.page.getByRole('heading', { name: 'No rules yet' }).waitFor();
     expect(await browser.flaws()).toEqual([]);
-    await browser.open('#/rules/federate');
-    expect(await browser.page.getByRole('alert').innerText()).toContain('No rules are configured');
+    await browser.open('#/rules/federate?match=nothing');
+    await browser.page.getByRole('heading', { name: '0 series' }).waitFor();
   });
 
   test('has run no script of a label, and asked no other host', () => {

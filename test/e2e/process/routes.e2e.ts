@@ -16,7 +16,6 @@ const ELSEWHERE = [
   '/api/v1/import',
   '/api/v2/alerts',
   '/debug/pprof',
-  '/federate',
   '/report',
   '/-/quit',
   '/..%2f..%2fetc%2fpasswd',
@@ -43,8 +42,10 @@ describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
   });
   afterAll(() => tandem.stop());
 
-  const answers = ({ by }: DocumentedRoute): boolean =>
-    by === 'all' || by.split(', ').some((service) => services.includes(service));
+  const answers = ({ by, path }: DocumentedRoute): boolean =>
+    by === 'all' ||
+    (command === 'up' && path === '/federate') ||
+    by.split(', ').some((service) => services.includes(service));
   const statusOf = async (method: string, path: string): Promise<number> => {
     const response = await fetch(tandem.url + path, { method });
     await response.body?.cancel();
@@ -86,7 +87,7 @@ describe.each(PROCESSES)('tandem $command', ({ command, services }) => {
 
 test('the link of an alert from a separate rollup leads to the console', async () => {
   const folder = tempDir('rule-link');
-  const options = { dir: folder.path, config: "rollup: { federate: { match: ['up'] } }" };
+  const options = { dir: folder.path, config: '' };
   const rollup = await launchTandem({ ...options, command: 'rollup' });
   const alone = await (await fetch(rollup.url)).text();
   const viewer = await launchTandem({ ...options, command: 'console' });

@@ -45,7 +45,7 @@ export function keepSending(server: () => Server, loads: Readonly<Record<string,
 
 /** Returns the newest results of a tenant by their names. */
 export async function resultsAt(server: Server, tenant: string): Promise<Record<string, number>> {
-  const text = await textAt(server, `/federate?match[]=${encodeURIComponent('{__name__=~".+"}')}`, tenant);
+  const text = await textAt(server, `/federate?match[]=${encodeURIComponent('{__name__!="load"}')}`, tenant);
   const samples = text.matchAll(/^([\w:]+)(?:\{.*\})? (\S+)/gmu);
   return Object.fromEntries(Array.from(samples, ([, name = '', result]) => [name, Number(result)]));
 }

@@ -15,7 +15,7 @@ const MOST_USED = [
   'stream.samples_retention_time',
   'log.level',
   'reload.poll_interval',
-  ...['rule_files', 'alerting.alertmanagers', 'federate.match'].map((key) => `rollup.${key}`),
+  ...['rule_files', 'alerting.alertmanagers'].map((key) => `rollup.${key}`),
   'alerts.config_file',
   'ingest.max_series_per_cluster',
   'stream.driver',

@@ -45,10 +45,10 @@ export const HTTP_ROUTES: readonly DocumentedRoute[] = [
     path: '/federate',
     by: 'rollup',
     answer:
-      'Returns the latest value of each recorded series, like Prometheus 3.14, as text 0.0.4 or delimited ' +
-      'protobuf. It exists only if rollups are configured. `match[]` is a repeatable selector, and a series must ' +
-      'match at least one. Returns 400 for an invalid selector, 405 for other methods, 401 and 403 like ' +
-      '`/api/v1/write`, and 503 while loading or after `rollup.federate.timeout`.',
+      'Returns the newest sample of each deduplicated or recorded series, like Prometheus 3, as text 0.0.4 or ' +
+      'delimited protobuf. `tandem up` serves it without rules too. `match[]` is a repeatable selector, and a series ' +
+      'must match at least one. Returns 400 for an invalid selector, 405 for other methods, 401 and 403 like ' +
+      '`/api/v1/write`, and 503 [if the answer would not be whole](../rules/federation.md#when-a-scrape-fails).',
   },
   {
     method: 'GET',

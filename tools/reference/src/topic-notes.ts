@@ -95,7 +95,7 @@ export const TOPIC_NOTES: Readonly<Record<TopicId, TopicNote>> = {
   rollups: {
     records: [
       record('', GROUP, '', 'The results of an evaluation, as a snappy remote-write 1.0 body'),
-      record('federated', GROUP, '', 'Results that only `/federate` serves'),
+      record('federated', GROUP, '', 'Results that a sender has too, and that only rules read'),
       record('subquery', GROUP, '', 'Steps of subqueries and partial results, which only rules read'),
       record('provisional', GROUP, '', 'Results from incomplete samples, which only alerts read'),
       record('alerts', GROUP, 'alert-snapshot', 'The alerts of a group and tenant, in a snappy block'),

@@ -16,7 +16,7 @@ const ALL_LABELS: LabelFilter = { mode: 'without', labels: [] };
 
 /** Plans a stream aggregation as a group with one rule per output. */
 export function planAggregation(aggregation: StreamAggregation): PlannedGroup {
-  const { file, name, key, text, window, queryOffsetMs, outputs } = aggregation;
+  const { file, name, key, text, window, queryOffsetMs, outputs, match, suffix } = aggregation;
   const leaves = new Map<string, Leaf>();
   const rules = outputs.map((output): PlannedRule => {
     const program = compileOutput(output, aggregation, leaves);
@@ -31,6 +31,7 @@ export function planAggregation(aggregation: StreamAggregation): PlannedGroup {
     stepsMs: [],
     laneScheme: PER_TENANT,
     isCumulative: outputs.some((output) => OUTPUTS[output.name].isCumulative),
+    ...(suffix === undefined && { replaces: (labels) => match.length === 0 || isSelected(match, labels) }),
   };
 }
 

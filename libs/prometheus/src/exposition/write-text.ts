@@ -3,6 +3,7 @@ import { formatShortest } from '@tandem/go/strconv';
 import { cumulativeBuckets } from '../histogram/classic-buckets.ts';
 import type { FloatHistogram } from '../histogram/float-histogram.ts';
 import type { Label } from '../series/label.ts';
+import { Output } from './output.ts';
 import {
   escapeName,
   type Escaping,
@@ -12,8 +13,11 @@ import {
   type WrittenSample,
 } from './writer.ts';
 
-/** The number of characters buffered before they are encoded. */
-const CHUNK_LENGTH = 65_536;
+const OPEN = 0x7b;
+const CLOSE = 0x7d;
+const COMMA = 0x2c;
+const SPACE = 0x20;
+const NEWLINE = 0x0a;
 
 /** One output line of a sample: the name suffix, the `le` bound and the value. */
 interface Line {
@@ -27,12 +31,16 @@ interface Line {
  * cannot carry exponential buckets.
  */
 export class TextWriter implements ExpositionWriter {
+  readonly heldBytes = 0;
   readonly #escaping: Escaping;
   /** Caches the escaped `name=` prefixes, since a few label names repeat constantly. */
   readonly #labelNames = new Map<string, string>();
+  /** The last label at each index, with its text. Neighbouring series have most of their labels in common. */
+  readonly #previous: { label: Label; text: string }[] = [];
   readonly #chunks: Uint8Array[] = [];
-  #text = '';
+  readonly #output = new Output();
   #name = '';
+  #isLegacyName = true;
 
   constructor(escaping: Escaping) {
     this.#escaping = escaping;
@@ -40,39 +48,62 @@ export class TextWriter implements ExpositionWriter {
 
   family({ name, type, help }: FamilyHead): void {
     this.#name = escapeName(name, this.#escaping);
+    this.#isLegacyName = isLegacyName(this.#name);
     const formatted = formatName(this.#name);
-    if (help !== undefined) this.#text += `# HELP ${formatted} ${escapeText(help)}\n`;
-    this.#text += `# TYPE ${formatted} ${type === 'gaugehistogram' ? 'histogram' : type}\n`;
+    if (help !== undefined) this.#output.text(`# HELP ${formatted} ${escapeText(help)}\n`);
+    this.#output.text(`# TYPE ${formatted} ${type === 'gaugehistogram' ? 'histogram' : type}\n`);
   }
 
   sample({ labels, value, timestampMs }: WrittenSample): void {
-    const pairs = labels.map((label) => this.#pair(label)).join(',');
-    const lines = typeof value === 'number' ? [{ suffix: '', value }] : histogramLines(value);
-    for (const line of lines) {
-      this.#text += `${formatSeries(this.#name + line.suffix, withBound(pairs, line.bound))} ${formatShortest(line.value)} ${timestampMs}\n`;
+    if (typeof value === 'number') this.#line(this.#name, labels, value, timestampMs);
+    else {
+      for (const { suffix, bound, value: count } of histogramLines(value)) {
+        const all = bound === undefined ? labels : [...labels, { name: 'le', value: formatShortest(bound) }];
+        this.#line(this.#name + suffix, all, count, timestampMs);
+      }
     }
-    if (this.#text.length >= CHUNK_LENGTH) this.#flush();
+    if (this.#output.isFull) this.#chunks.push(this.#output.cut());
+  }
+
+  take(): readonly Uint8Array[] {
+    return this.#chunks.splice(0);
   }
 
   finish(): Uint8Array {
-    this.#flush();
-    return Buffer.concat(this.#chunks);
+    return Buffer.concat([...this.take(), this.#output.cut()]);
   }
 
-  #flush(): void {
-    this.#chunks.push(Buffer.from(this.#text));
-    this.#text = '';
+  /** Writes `name{a="b"} 1 2` or `{"UTF-8 name",a="b"} 1 2`. */
+  #line(name: string, labels: readonly Label[], value: number, timestampMs: number): void {
+    const output = this.#output;
+    output.text(this.#isLegacyName ? name : `{${quoted(name)}`);
+    let isOpen = !this.#isLegacyName;
+    let index = 0;
+    for (const label of labels) {
+      output.byte(isOpen ? COMMA : OPEN).text(this.#pair(label, index++));
+      isOpen = true;
+    }
+    if (isOpen) output.byte(CLOSE);
+    output.byte(SPACE).text(formatShortest(value)).byte(SPACE).text(String(timestampMs)).byte(NEWLINE);
   }
 
-  #pair({ name, value }: Label): string {
-    let formatted = this.#labelNames.get(name);
-    if (formatted === undefined) {
+  #pair(label: Label, index: number): string {
+    const previous = this.#previous[index];
+    if (previous?.label === label) return previous.text;
+    const text = this.#prefixOf(label.name) + quoted(label.value);
+    this.#previous[index] = { label, text };
+    return text;
+  }
+
+  #prefixOf(name: string): string {
+    let prefix = this.#labelNames.get(name);
+    if (prefix === undefined) {
       const escaped = escapeName(name, this.#escaping);
       // A colon is valid in an unquoted metric name, but not in a label name.
-      formatted = `${escaped.includes(':') ? quoted(escaped) : formatName(escaped)}=`;
-      this.#labelNames.set(name, formatted);
+      prefix = `${escaped.includes(':') ? quoted(escaped) : formatName(escaped)}=`;
+      this.#labelNames.set(name, prefix);
     }
-    return formatted + quoted(value);
+    return prefix;
   }
 }
 
@@ -88,17 +119,6 @@ function histogramLines(histogram: FloatHistogram): readonly Line[] {
     { suffix: '_sum', value: sum },
     { suffix: '_count', value: count },
   ];
-}
-
-function withBound(pairs: string, bound: number | undefined): string {
-  if (bound === undefined) return pairs;
-  return `${pairs}${pairs === '' ? '' : ','}le="${formatShortest(bound)}"`;
-}
-
-/** Formats `name{a="b"}` or `{"UTF-8 name",a="b"}`. */
-function formatSeries(name: string, pairs: string): string {
-  if (isLegacyName(name)) return pairs === '' ? name : `${name}{${pairs}}`;
-  return `{${quoted(name)}${pairs === '' ? '' : ','}${pairs}}`;
 }
 
 function formatName(name: string): string {

@@ -26,7 +26,11 @@ export interface ExpositionWriter {
   /** Starts a family. The samples that follow belong to it. */
   family(head: FamilyHead): void;
   sample(sample: WrittenSample): void;
-  /** Returns the output. The writer must not be used afterwards. */
+  /** Removes and returns the chunks that are complete, so that a large output need not be held as a whole. */
+  take(): readonly Uint8Array[];
+  /** The size of the chunks that cannot be taken yet, because their family has not ended. */
+  readonly heldBytes: number;
+  /** Returns the output that has not been taken. The writer must not be used afterwards. */
   finish(): Uint8Array;
 }
 

@@ -15,6 +15,7 @@ export {
   MATCH_TYPES,
   type Matcher,
   type MatchType,
+  patternSize,
   patternSizeProblem,
 } from './matcher.ts';
 export { MatcherSet } from './matcher-set.ts';

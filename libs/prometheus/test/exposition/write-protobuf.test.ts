@@ -10,10 +10,14 @@ import { CUSTOM, EXPONENTIAL } from './histograms.ts';
 const schema = new protobuf.Root().loadSync(join(import.meta.dirname, '../../../../proto/metric_family.proto'));
 const MetricFamily = schema.lookupType('io.prometheus.client.MetricFamily');
 
+function writerOf(escaping: string): ExpositionWriter {
+  const type = 'application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited';
+  return negotiateFormat(`${type};escaping=${escaping}`).createWriter();
+}
+
 /** Decodes the writer's output with protobufjs and the .proto schema. */
 function written(write: (writer: ExpositionWriter) => void, escaping = 'allow-utf-8'): readonly unknown[] {
-  const type = 'application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited';
-  const writer = negotiateFormat(`${type};escaping=${escaping}`).createWriter();
+  const writer = writerOf(escaping);
   write(writer);
   const reader = protobuf.Reader.create(writer.finish());
   const families: unknown[] = [];
@@ -55,6 +59,27 @@ describe('the delimited protobuf format', () => {
       { name: 'g', type: 'GAUGE', metric: [{ ...timed, gauge: { value: -1 }, timestampMs: -5 }] },
       { name: 'u', type: 'UNTYPED', metric: [{ ...timed, untyped: { value: Infinity } }] },
     ]);
+  });
+
+  test('writes every NaN with the same bits, because a scraper compares those of a sample that it gets again', () => {
+    const [other = 0] = new Float64Array(BigUint64Array.of(0xfff8_0000_0000_0123n).buffer);
+    const bytesOf = (value: number): Uint8Array => {
+      const writer = writerOf('allow-utf-8');
+      writer.family({ name: 'u', type: 'untyped' });
+      writer.sample({ ...sample, value });
+      return writer.finish();
+    };
+    expect(bytesOf(other)).toEqual(bytesOf(NaN));
+  });
+
+  test('keeps a family of many chunks in one message', () => {
+    const long = [{ name: 'long', value: 'ü'.repeat(20_000) }];
+    const families = written((writer) => {
+      writer.family({ name: 'u', type: 'untyped' });
+      for (let value = 1; value <= 20; value++) writer.sample({ ...sample, labels: long, value });
+    });
+    const metric = Array.from({ length: 20 }, (_, index) => ({ label: long, untyped: { value: index + 1 } }));
+    expect(families).toMatchObject([{ name: 'u', metric }]);
   });
 
   test('writes native histograms in float form', () => {

@@ -16,10 +16,10 @@ export function isSettings(headers: RecordHeaders): boolean {
   return headers[HEADER.kind] === SETTINGS_KIND;
 }
 
-/** Marks a body in `rollups` that is only served by `/federate`, because the targets already have its series. */
+/** Marks a body in `rollups` that only rules read, because the targets and `/federate` get its series from a sender. */
 export const FEDERATED_KIND = 'federated';
 
-/** Whether a record of `rollups` holds a body for `/federate`. */
+/** Whether a record of `rollups` holds results, which may be withheld. */
 export function isFederated(headers: RecordHeaders): boolean {
   return isBody(headers) || headers[HEADER.kind] === FEDERATED_KIND;
 }

@@ -12,7 +12,6 @@ export interface WithExternalUrl {
 
 interface RuleKeys extends RuleFileKeys, RuleSetKeys {
   readonly per_cluster: PerClusterConfig;
-  readonly federate: { readonly match: readonly string[]; readonly match_limit: number };
   readonly alerting: AlertingKeys &
     WithExternalUrl & {
       readonly external_labels: Readonly<Record<string, string>>;

@@ -1,14 +1,8 @@
 import { CommandExit } from '@tandem/admin/command-exit';
-import { formatProblem, parseExpression } from '@tandem/promql/syntax';
+import { formatProblem } from '@tandem/promql/syntax';
 import type { External } from '@tandem/rules/alerts';
 import { LOOKBACK_MS, type PlannedGroup, ruleNameOf } from '@tandem/rules/groups';
-import {
-  planGroups,
-  type PlanOptions,
-  type RefusedRule,
-  type RuleGroup,
-  withDuplicateLeaves,
-} from '@tandem/rules/planning';
+import { planGroups, type PlanOptions, type RefusedRule, withDuplicateLeaves } from '@tandem/rules/planning';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import { destinationProblem } from '../config/alerting.ts';
@@ -20,16 +14,11 @@ import { aggregatedAs, clusterLabelsOf, readAggregations, readRuleGroups } from 
 /** The rules of a configuration. */
 export interface RollupRules {
   readonly groups: readonly PlannedGroup[];
-  /** The ids of groups whose series are only for `/federate`. */
-  readonly federatedOnly: ReadonlySet<string>;
   /** The rules that are left out, because they cannot be computed on the stream. */
   readonly skipped?: readonly RefusedRule[];
   /** What the templates of alerting rules see as `$externalLabels` and `$externalURL`. */
   readonly external?: External;
 }
-
-/** The groups of raw series for `/federate` have this in place of a file name. */
-const FEDERATED_FILE = 'rollup.federate.match';
 
 /**
  * Reads and plans all configured rules.
@@ -41,7 +30,7 @@ export function readRules(config: RuleConfig, logger: Pick<Logger, 'warn'>, long
   const { rollup, stream } = config;
   const aggregations = readAggregations(config, logger);
   const options = planOptionsOf(config, aggregations.names, longWindowProblem);
-  const plan = planGroups([...readRuleGroups(config, logger), ...federationGroups(config)], options);
+  const plan = planGroups(readRuleGroups(config, logger), options);
   const groups = [...plan.groups.map(withDuplicateLeaves), ...aggregations.groups];
   refuseShortRetention(groups, stream.samples_retention_time);
   handleUnsupported([...plan.refused.map(formatRefusal), ...aggregations.refused], rollup.unsupported, logger);
@@ -72,9 +61,7 @@ export function rulesOf(
   skipped: readonly RefusedRule[],
   config: RuleConfig,
 ): RollupRules {
-  const isFederated = ({ group }: PlannedGroup): boolean => group.file === FEDERATED_FILE;
-  const federatedOnly = new Set(groups.filter(isFederated).map(({ id }) => id));
-  return { groups, federatedOnly, skipped, external: externalOf(config) };
+  return { groups, skipped, external: externalOf(config) };
 }
 
 /** @throws {CommandExit} 2 with the missing line, if the rules have alerts that would go nowhere */
@@ -106,25 +93,6 @@ function handleUnsupported(
     throw CommandExit.usage([...reasons, hint].join('\n'));
   }
   for (const reason of reasons) logger.warn({ reason }, 'skipping a rule that cannot be computed on the stream');
-}
-
-/**
- * Each `rollup.federate.match` selector gets its own group, so that exceeding the limit does not affect the others.
- */
-export function federationGroups({ rollup }: RuleConfig): readonly RuleGroup[] {
-  return rollup.federate.match.map((text) => {
-    const parsed = parseExpression(text);
-    if (!parsed.ok) throw CommandExit.usage(`rollup.federate.match: ${formatProblem(text, parsed.problem)}`);
-    return {
-      name: text,
-      file: FEDERATED_FILE,
-      intervalMs: rollup.evaluation_interval,
-      evaluationOffsetMs: 0,
-      queryOffsetMs: rollup.query_offset,
-      limit: rollup.federate.match_limit,
-      rules: [{ record: '', text, line: 1, expression: parsed.value, labels: [] }],
-    };
-  });
 }
 
 /** Returns the labels and the URL by which alerts name their origin. Prometheus' URL never ends with a slash. */

@@ -9,7 +9,7 @@ import { destinationProblem } from '../config/alerting.ts';
 import type { RuleConfig } from '../config/rule-config.ts';
 import type { RuleSetKeys } from '../config/set-keys.ts';
 import { refuseShortRetention } from '../files/lookback.ts';
-import { federationGroups, formatRefusal, planOptionsOf, type RollupRules, rulesOf } from '../files/read-rules.ts';
+import { formatRefusal, planOptionsOf, type RollupRules, rulesOf } from '../files/read-rules.ts';
 import { readAggregations, readRuleGroups } from '../files/rule-files.ts';
 import type { Admission } from '../sets/keeper.ts';
 import { wantedSets } from '../sets/rule-set.ts';
@@ -64,7 +64,7 @@ export class SetPlanner implements Admission {
       tenant === null ? [] : planTenant({ tenant, own: this.groupsOf(own), shared }, config, this.#options),
     );
     const options = { ...this.#options, hasOtherAlerts: ofTenants.length > 0 };
-    const plans = [planGroups([...shared, ...federationGroups(config)], options), ...ofTenants];
+    const plans = [planGroups(shared, options), ...ofTenants];
     const groups = [...plans.flatMap((plan) => plan.groups.map(withDuplicateLeaves)), ...this.#aggregations];
     return rulesOf(
       groups,

@@ -13,8 +13,8 @@ export function hasRuleSets(keys: RuleSetKeys): boolean {
 
 /** Returns whether rollup has anything to run, and therefore uses the topic `rule-sets`. */
 export function hasAnyRules(keys: RuleConfig['rollup']): boolean {
-  const { rule_files: rules, stream_aggregation_files: aggregations, federate } = keys;
-  return hasRuleSets(keys) || rules.length + aggregations.length + federate.match.length > 0;
+  const { rule_files: rules, stream_aggregation_files: aggregations } = keys;
+  return hasRuleSets(keys) || rules.length + aggregations.length > 0;
 }
 
 /** Returns whether a rule set may bring a long window at any time. */

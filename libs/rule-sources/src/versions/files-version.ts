@@ -18,7 +18,6 @@ const KEYS = z.object({
   rule_files: TEXTS,
   stream_aggregation_files: TEXTS,
   per_cluster: z.object({ files: TEXTS, groups: TEXTS }),
-  federate: z.object({ match: TEXTS, match_limit: z.number() }),
   alerting: z.object({ enabled: z.boolean() }),
   evaluation_interval: z.number(),
   evaluation_offset: z.enum(['none', 'prometheus']),

@@ -1,3 +1,4 @@
+import type { Label } from '@tandem/prometheus/series';
 import type { Expression } from '@tandem/promql/syntax';
 
 import type { LaneScheme } from '../lanes/lane-schemes.ts';
@@ -51,6 +52,8 @@ export interface PlannedGroup {
   readonly stepsMs: readonly number[];
   /** Whether rules add to their previous output. */
   readonly isCumulative: boolean;
+  /** Tells the series whose names its results keep, so that `/federate` serves the results in their place. */
+  readonly replaces?: (labels: readonly Label[]) => boolean;
   /** The time until it begins if it is added while rules run. The default is a minute. */
   readonly headStartMs?: number;
 }

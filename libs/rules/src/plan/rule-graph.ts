@@ -123,7 +123,7 @@ export class RuleGraph {
     const sources = this.#sourcesOf(selector, reader);
     if (sources.length === 0) return;
     const metric = metricOf(selector);
-    // `/federate` serves recorded series anyway, so a selector of raw series for it need not move their rules.
+    // A rule that records nothing finds results only by their name, so that one such selector does not move all rules.
     if (metric === undefined && reader.rule.record === '') return;
     // The replicas may have alerting rules of their own. A selector of alerts is therefore never inlined.
     const readsAlerts = sources.some(({ rule }) => rule.alerting !== undefined);

@@ -6,7 +6,7 @@ import { TandemError } from '../errors/tandem-error.ts';
 import type { Logger } from '../telemetry/logger.ts';
 import type { Instruments } from '../telemetry/metrics.ts';
 import { type ByteBudget, Exchange, type IncomingExchange } from './exchange.ts';
-import type { HttpResponse, Route } from './http.ts';
+import { asksForGzip, type HttpResponse, type Route } from './http.ts';
 import type { SERVER_METRICS } from './metrics.ts';
 import { isOtlp, isRefusedAlertPost, isRemoteWrite, MAX_LOGGED_PATH } from './misdirected-writes.ts';
 import { otlpRefusal } from './otlp-refusal.ts';
@@ -238,7 +238,7 @@ function respond(
   const { body = '', headers } = response;
   if (response.status === 204 || response.status === 304) {
     outgoing.writeHead(response.status, headers).end();
-  } else if (asksForGzip(incoming) && isCompressible(response)) {
+  } else if (asksForGzip(incoming.headers) && isCompressible(response)) {
     return respondCompressed(incoming, outgoing, response);
   } else {
     send(incoming, outgoing, response, { 'content-length': Buffer.byteLength(body) });
@@ -265,11 +265,6 @@ function send(
   outgoing.writeHead(response.status, response.headers === undefined ? headers : { ...headers, ...response.headers });
   if (incoming.method === 'HEAD' || response.body === undefined) outgoing.end();
   else outgoing.end(response.body);
-}
-
-function asksForGzip(incoming: IncomingMessage): boolean {
-  const accepted = incoming.headers['accept-encoding'];
-  return typeof accepted === 'string' && /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/u.test(accepted);
 }
 
 function isCompressible({ body, headers }: HttpResponse): boolean {

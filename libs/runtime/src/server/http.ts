@@ -74,3 +74,8 @@ export interface Route {
 
 /** Returns `undefined` when ready, and otherwise a short reason. */
 export type ReadinessCheck = () => string | undefined | Promise<string | undefined>;
+
+export function asksForGzip(headers: IncomingHttpHeaders): boolean {
+  const accepted = headers['accept-encoding'];
+  return typeof accepted === 'string' && /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/u.test(accepted);
+}

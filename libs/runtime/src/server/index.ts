@@ -1,4 +1,5 @@
 export {
+  asksForGzip,
   type BodyOutcome,
   type BodyRefusal,
   type Handler,

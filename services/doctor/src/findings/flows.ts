@@ -41,7 +41,7 @@ export function judgeFlows(facts: Facts): Flows {
     ingest: ingestFlow(facts),
     dedup: dedupFlow(facts),
     targets: targetNames(facts).map((name) => ({ name, ...targetFlow(facts, name) })),
-    rollup: hasRollups(facts.config) || isRunning(facts, 'rollup') ? rollupFlow(facts) : undefined,
+    rollup: hasRollups(facts.config) || evaluatesRules(facts) ? rollupFlow(facts) : undefined,
   };
 }
 
@@ -89,11 +89,19 @@ function dedupFlow(facts: Facts): JudgedFlow {
   });
 }
 
+const ROLLUP_SAMPLES = 'tandem_rollup_selected_samples_total';
+
+/** An instance of rollup that has no rules only serves `/federate`. */
+function evaluatesRules(facts: Facts): boolean {
+  const hasRules = facts.instances.some(({ report }) => report.rules !== null);
+  return isRunning(facts, 'rollup') && (hasRules || seriesOf(facts.instances, ROLLUP_SAMPLES).length > 0);
+}
+
 function rollupFlow(facts: Facts): JudgedFlow {
   return consumerFlow(facts, {
     service: 'rollup',
     subject: 'Rollup',
-    counter: 'tandem_rollup_selected_samples_total',
+    counter: ROLLUP_SAMPLES,
     work: 'tandem_rollup_rule_group_iterations_total',
     lag: 'tandem_rollup_lag_seconds',
     ifStopped: 'Read its log. It continues where it stopped.',

@@ -28,9 +28,10 @@ const ELECT = { ...STEER, replica: takes.text('<replica>', 'value of the replica
 
 const PROMETHEUS_CONFIG_NOTE =
   'The base configures a single server for all targets, and needs the external label named by dedup.cluster_label. ' +
-  'Its targets are divided among the shards by hash. Each replica writes to Tandem and drops its replica label from ' +
-  'alerts. An extra file configures a global Prometheus that scrapes the recorded series from /federate. With ' +
-  '--tenant, that server must be version 2.55 or newer to send the tenant header.';
+  'Its targets are divided among the shards by hash, and each shard is a cluster, such as prod-0. Each replica writes ' +
+  'to Tandem with the credentials, TLS and queue of the base’s entry for it, and drops its replica label from alerts. ' +
+  'An extra file configures a global Prometheus that scrapes /federate. With a tenant, that server must be version ' +
+  '2.55 or newer to send the tenant header.';
 
 export const PAIRS_OPERATIONS: readonly Operation<CommandsConfig>[] = [
   operation({

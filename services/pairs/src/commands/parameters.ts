@@ -67,6 +67,13 @@ export const PROMETHEUS_CONFIG = {
   replicas: takes.text('--replicas <number>', 'number of servers per shard', '2'),
   output: takes.text('--output <folder>', 'directory for the files (default: print them)'),
   tenant: takes.tenant('--tenant <tenant>', 'tenant of the servers, which selects the tenant header and label names'),
-  url: takes.text('--url <url>', 'base URL of Tandem for remote write', 'http://localhost:9460'),
-  federateUrl: takes.text('--federate-url <url>', 'base URL of Tandem for /federate (default: --url)'),
+  url: takes.text(
+    '--url <url>',
+    'base URL of Tandem for remote write (default: the one in the base, or localhost:9460)',
+  ),
+  federateUrl: takes.text(
+    '--federate-url <url>',
+    'base URL of Tandem for /federate (default: --url, or rollup’s beside ingest)',
+  ),
+  match: takes.list('--match <selector>', 'series for the global server to scrape (default: all)'),
 };

@@ -8,8 +8,13 @@ import { describeError } from '@tandem/runtime/errors';
 import { clusterOf } from './fleet.ts';
 import { at, itemsOf } from './yaml-tree.ts';
 
-/** Reads the base configuration. @throws {CommandExit} 1 if it cannot be sharded */
-export function readBase(file: string, clusterLabel: string): Emitted {
+/**
+ * Reads the base configuration.
+ *
+ * @param clusterLabelOf the name of the label may depend on the tenant that the base writes as
+ * @throws {CommandExit} 1 if it cannot be sharded
+ */
+export function readBase(file: string, clusterLabelOf: (base: Emitted) => string): Emitted {
   const refuse = (reason: string): never => {
     throw CommandExit.failed(`tandem: ${file}: ${reason}`);
   };
@@ -21,8 +26,13 @@ export function readBase(file: string, clusterLabel: string): Emitted {
   }
   if (document.root === undefined) return refuse('the file is empty');
   const base = copy(document.root, refuse);
-  if (clusterOf(base, clusterLabel) === undefined) {
+  const clusterLabel = clusterLabelOf(base);
+  const cluster = clusterOf(base, clusterLabel);
+  if (cluster === undefined) {
     return refuse(`global.external_labels needs the label "${clusterLabel}", which names the cluster`);
+  }
+  if (cluster.includes('$')) {
+    return refuse(`Prometheus would not expand "${cluster}" in a URL: write the value of "${clusterLabel}" out`);
   }
   if (itemsOf(at(base, 'scrape_config_files')).length > 0) {
     return refuse('the jobs of scrape_config_files would be scraped by all servers: put them into scrape_configs');
@@ -48,7 +58,7 @@ function readText(file: string, refuse: (reason: string) => never): string {
 }
 
 /** The maps under these keys have user-defined keys, which must not be mistaken for file settings. */
-const USER_KEYED_MAPS: ReadonlySet<string> = new Set(['labels', 'external_labels', 'params']);
+const USER_KEYED_MAPS: ReadonlySet<string> = new Set(['labels', 'external_labels', 'params', 'headers']);
 /** Matches keys such as `rule_files`, `files` and `ca_file`. */
 const FILE_KEY = /(?:^|_)files?$/u;
 

@@ -1,7 +1,8 @@
 import type { Emitted, EmittedMap } from '@tandem/go/yaml';
 import type { HaLabels } from '@tandem/remote-write';
 
-import { at, itemsOf, type Plain, treeOf, withItems, withValue } from './yaml-tree.ts';
+import { entriesOf, ENTRY_NAME, isForTandem, urlOfEntry, writesBelow, writeUrlOf } from './tandem-entry.ts';
+import { at, itemsOf, type Plain, textOf, treeOf, withItems, withKeys, withValue } from './yaml-tree.ts';
 
 /** Prometheus servers that share the targets of one configuration. */
 interface Fleet extends HaLabels {
@@ -14,6 +15,8 @@ interface Fleet extends HaLabels {
   readonly url: string;
   /** The base URL for /federate. */
   readonly federateUrl: string;
+  /** The selectors of the global server. */
+  readonly match: readonly string[];
   /** The tenant header to send, if any. */
   readonly tenant?: { readonly header: string; readonly name: string };
 }
@@ -32,6 +35,10 @@ const TARGET = ['__address__', '__param_target'];
 /** Matches loopback targets that are not probes. They differ on each machine, so every shard scrapes them. */
 const LOCAL = String.raw`(localhost|127\.[\d.]+|\[::1\])(:\d+)?;`;
 
+/** The keys of a `remote_write` entry that say how to reach Tandem. A scrape job takes them too. */
+const CLIENT_KEY =
+  /^(?:basic_auth|authorization|bearer_token(?:_file)?|oauth2|tls_config|http_headers|enable_http2|follow_redirects|no_proxy|proxy_.+)$/u;
+
 /** Returns a configuration for each replica of each shard, and one for a global server that federates from Tandem. */
 export function fleetConfigs(fleet: Fleet): readonly NamedConfig[] {
   const workers = Array.from({ length: fleet.shards }, (_, shard) =>
@@ -44,8 +51,9 @@ export function fleetConfigs(fleet: Fleet): readonly NamedConfig[] {
 }
 
 function workerConfig(fleet: Fleet, shard: number, replica: string): Emitted {
-  const { base, replicaLabel } = fleet;
-  const named = withLabels(base, { worker: String(shard), [replicaLabel]: replica });
+  const { base, url, clusterLabel, replicaLabel } = fleet;
+  const cluster = `${clusterOf(base, clusterLabel) ?? ''}-${shard}`;
+  const named = withLabels(base, { [clusterLabel]: cluster, worker: String(shard), [replicaLabel]: replica });
   const jobs = itemsOf(at(base, 'scrape_configs')).map((job) =>
     withItems(job, 'relabel_configs', shardRules(fleet, shard)),
   );
@@ -53,7 +61,12 @@ function workerConfig(fleet: Fleet, shard: number, replica: string): Emitted {
   // Alertmanager deduplicates by labels, so the replicas' alerts must not carry the replica label.
   const drop = { action: 'labeldrop', regex: replicaLabel };
   const alerting = withItems(at(base, 'alerting'), 'alert_relabel_configs', [drop]);
-  return withItems(withValue(scraping, 'alerting', alerting), 'remote_write', [remoteWrite(fleet, shard, replica)]);
+  const given = entriesOf(base);
+  const entries = given.some((entry) => isForTandem(entry, url)) ? given : [...given, treeOf({ name: ENTRY_NAME })];
+  const items = entries.map((entry) =>
+    isForTandem(entry, url) ? sendingAs(entry, fleet, { cluster, replica }) : entry,
+  );
+  return withValue(withValue(scraping, 'alerting', alerting), 'remote_write', { kind: 'list', items });
 }
 
 function withLabels(config: Emitted, labels: Readonly<Record<string, string>>): EmittedMap {
@@ -71,15 +84,18 @@ function shardRules({ shards }: Fleet, shard: number): readonly Plain[] {
   ];
 }
 
-/** The URL makes each shard a separate cluster with its own election, while the cluster label stays the same. */
-function remoteWrite({ base, url, clusterLabel, tenant }: Fleet, shard: number, replica: string): Plain {
-  const sender = new URLSearchParams({ cluster: `${clusterOf(base, clusterLabel) ?? ''}-${shard}`, replica });
-  return {
-    name: 'tandem',
-    url: `${url}/api/v1/write?${sender.toString()}`,
-    ...(tenant === undefined ? {} : { headers: { [tenant.header]: tenant.name } }),
-    send_native_histograms: true,
-  };
+/** The URL repeats the external labels, so that a series with a cluster label of its own still goes with its shard. */
+function sendingAs(entry: Emitted, fleet: Fleet, sender: Readonly<Record<'cluster' | 'replica', string>>): Emitted {
+  const url = (writesBelow(entry, fleet.url) ? urlOfEntry(entry) : undefined) ?? writeUrlOf(fleet.url);
+  for (const [name, value] of Object.entries(sender)) url.searchParams.set(name, value);
+  const addressed = withValue(entry, 'url', treeOf(url.href));
+  const sending = fleet.tenant === undefined ? addressed : withValue(addressed, 'headers', headersOf(entry, fleet));
+  return withValue(sending, 'send_native_histograms', at(entry, 'send_native_histograms') ?? treeOf(true));
+}
+
+function headersOf(entry: Emitted | undefined, { tenant }: Fleet): EmittedMap {
+  const others = withKeys(at(entry, 'headers'), (name) => name.toLowerCase() !== tenant?.header.toLowerCase());
+  return tenant === undefined ? others : withValue(others, tenant.header, treeOf(tenant.name));
 }
 
 /** Returns the value of the external cluster label, if it is set. */
@@ -88,21 +104,36 @@ export function clusterOf(base: Emitted, clusterLabel: string): string | undefin
   return label?.kind === 'scalar' && label.text !== '' ? label.text : undefined;
 }
 
-function globalConfig({ base, federateUrl, tenant }: Fleet): Emitted {
+/** The global server is no part of the cluster, and the limits for one scrape target do not fit its job. */
+function globalConfig(fleet: Fleet): Emitted {
+  const { base, clusterLabel, replicaLabel } = fleet;
+  const global = withKeys(at(base, 'global'), (key) => !key.endsWith('_limit'));
+  const labels = withKeys(at(global, 'external_labels'), (name) => name !== clusterLabel && name !== replicaLabel);
+  const config = withValue(undefined, 'global', withValue(global, 'external_labels', labels));
+  return withValue(config, 'scrape_configs', { kind: 'list', items: [federationJob(fleet)] });
+}
+
+function federationJob(fleet: Fleet): Emitted {
+  const { base, url, federateUrl, match } = fleet;
   const { protocol, host, pathname } = new URL(federateUrl);
-  const job = {
+  const hasNativeHistograms = itemsOf(at(base, 'scrape_configs')).some(
+    (job) => textOf(at(job, 'scrape_native_histograms')) === 'true',
+  );
+  let job = treeOf({
     job_name: 'federate',
     honor_labels: true,
     scheme: protocol.replace(':', ''),
     metrics_path: `${pathname.replace(/\/$/u, '')}/federate`,
-    ...(tenant === undefined ? {} : { http_headers: { [tenant.header]: { values: [tenant.name] } } }),
-    // Matching everything is safe because /federate serves only recorded series.
-    params: { 'match[]': ['{__name__=~".+"}'] },
+    params: { 'match[]': match },
+    ...(hasNativeHistograms && { scrape_native_histograms: true }),
     static_configs: [{ targets: [host] }],
-  };
-  return withItems(
-    withValue({ kind: 'map', entries: [] }, 'global', at(base, 'global') ?? treeOf({})),
-    'scrape_configs',
-    [job],
-  );
+  });
+  const entry = entriesOf(base).find((each) => isForTandem(each, url));
+  for (const { key, value } of withKeys(entry, (name) => CLIENT_KEY.test(name)).entries)
+    job = withValue(job, textOf(key), value);
+  for (const { key, value } of headersOf(entry, fleet).entries) {
+    const values = treeOf({ values: [textOf(value)] });
+    job = withValue(job, 'http_headers', withValue(at(job, 'http_headers'), textOf(key), values));
+  }
+  return job;
 }

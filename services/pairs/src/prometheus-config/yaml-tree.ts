@@ -22,6 +22,16 @@ export function at(tree: Emitted | undefined, key: string): Emitted | undefined 
   return tree.entries.find((entry) => isKey(entry.key, key))?.value;
 }
 
+/** Returns the text of a scalar, and an empty one for anything else. */
+export function textOf(tree: Emitted | undefined): string {
+  return tree?.kind === 'scalar' ? tree.text : '';
+}
+
+/** Returns a copy of a mapping with only some of its keys. */
+export function withKeys(tree: Emitted | undefined, isKept: (key: string) => boolean): EmittedMap {
+  return { kind: 'map', entries: tree?.kind === 'map' ? tree.entries.filter(({ key }) => isKept(textOf(key))) : [] };
+}
+
 export function itemsOf(tree: Emitted | undefined): readonly Emitted[] {
   return tree?.kind === 'list' ? tree.items : [];
 }

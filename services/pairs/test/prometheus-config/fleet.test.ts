@@ -4,9 +4,11 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { emitYaml } from '@tandem/go/yaml';
 import { tempDir } from '@tandem/testing';
+import { parse } from 'yaml';
 
 import { movePaths, readBase } from '../../src/prometheus-config/base-file.ts';
 import { fleetConfigs } from '../../src/prometheus-config/fleet.ts';
+import { federateUrlOf, urlInBase } from '../../src/prometheus-config/tandem-entry.ts';
 import { BASE } from './base.ts';
 
 const dir = tempDir('prometheus-config');
@@ -15,7 +17,7 @@ afterAll(() => dir.remove());
 function base(text: string, clusterLabel = 'cluster'): ReturnType<typeof readBase> {
   const file = path.join(dir.path, 'prometheus.yml');
   writeFileSync(file, text);
-  return readBase(file, clusterLabel);
+  return readBase(file, () => clusterLabel);
 }
 
 describe('the configurations of two shards with two replicas', () => {
@@ -28,6 +30,7 @@ describe('the configurations of two shards with two replicas', () => {
       replicas: 2,
       url: 'http://tandem:9460',
       federateUrl: 'https://rollup/x',
+      match: ['up'],
     };
     const configs = fleetConfigs({ ...fleet, clusterLabel: 'cluster', replicaLabel: '__replica__' });
     for (const { name, config } of configs) texts.set(name, emitYaml(config));
@@ -43,9 +46,9 @@ describe('the configurations of two shards with two replicas', () => {
     ]);
   });
 
-  it('identify each server in its labels and its remote-write URL', () => {
+  it('give each server the same name in its labels and its remote-write URL', () => {
     const text = texts.get('prometheus-1-b.yml');
-    expect(text).toContain('    cluster: prod\n    region: "01"\n    worker: "1"\n    __replica__: b\n');
+    expect(text).toContain('    cluster: prod-1\n    region: "01"\n    worker: "1"\n    __replica__: b\n');
     expect(text).toContain('url: http://tandem:9460/api/v1/write?cluster=prod-1&replica=b\n');
   });
 
@@ -80,12 +83,13 @@ describe('the configurations of a tenant’s servers', () => {
     replicaLabel: 'prometheus',
     url: 'http://tandem:9460',
     federateUrl: 'http://tandem:9460',
+    match: ['up'],
     tenant: { header: 'X-Scope-OrgID', name: 'team1' },
   });
   const [worker = '', global = ''] = configs.map(({ config }) => emitYaml(config));
 
   it('have its labels', () => {
-    expect(worker).toContain('    zone: prod\n    region: "01"\n    worker: "0"\n    prometheus: a\n');
+    expect(worker).toContain('    zone: prod-0\n    region: "01"\n    worker: "0"\n    prometheus: a\n');
     expect(worker).toContain('/api/v1/write?cluster=prod-0&replica=a\n');
   });
 
@@ -93,6 +97,66 @@ describe('the configurations of a tenant’s servers', () => {
     expect(worker).toContain('  headers:\n    X-Scope-OrgID: team1\n');
     expect(global).toContain('  http_headers:\n    X-Scope-OrgID:\n      values:\n      - team1\n');
   });
+});
+
+describe('a base that writes to Tandem already', () => {
+  const client = {
+    basic_auth: { username: 'prometheus', password_file: 'tandem.password' },
+    tls_config: { ca_file: 'ca.crt' },
+  };
+  const entry = { ...client, headers: { 'x-scope-orgid': 'team1' }, queue_config: { max_shards: 4 } };
+  const store = { url: 'https://tandem:8428/api/v1/write' };
+  const generated = (own: object): readonly Record<string, unknown>[] => {
+    const global = { sample_limit: 100, external_labels: { cluster: 'prod', __replica__: 'a', region: 'eu' } };
+    const url = 'https://tandem:9460';
+    const configs = fleetConfigs({
+      base: base(JSON.stringify({ global, remote_write: [store, { ...entry, ...own }] })),
+      shards: 1,
+      replicas: 1,
+      clusterLabel: 'cluster',
+      replicaLabel: '__replica__',
+      url,
+      federateUrl: url,
+      match: ['{job="node"}'],
+    });
+    return configs.map(({ config }) => parse(emitYaml(config)) as Record<string, unknown>);
+  };
+
+  it.each([
+    [{ url: 'https://tandem:9460/api/v1/write' }, '/api/v1/write'],
+    [{ url: 'https://tandem:9460/api/v1/push?cluster=prod&replica=x' }, '/api/v1/push'],
+    [{ url: 'https://earlier/api/v1/write', name: 'tandem' }, '/api/v1/write'],
+  ])('with %j gives each server that one entry under its own name', (own, path) => {
+    const url = `https://tandem:9460${path}?cluster=prod-0&replica=a`;
+    expect(generated(own)[0]?.['remote_write']).toEqual([
+      store,
+      { ...entry, ...own, url, send_native_histograms: true },
+    ]);
+  });
+
+  it('gives the global server its credentials, authority and tenant, and neither its cluster nor its limits', () => {
+    const job = { ...client, http_headers: { 'x-scope-orgid': { values: ['team1'] } } };
+    expect(generated({ url: 'https://tandem:9460/api/v1/write' })[1]).toEqual({
+      global: { external_labels: { region: 'eu' } },
+      scrape_configs: [expect.objectContaining({ ...job, params: { 'match[]': ['{job="node"}'] } })],
+    });
+  });
+
+  it.each([
+    ['{url: "https://a:9460/api/v1/write?x=y"}', 'https://a:9460'],
+    ['{url: "https://a/tandem/api/v1/write", name: tandem}', 'https://a/tandem'],
+    ['{url: "https://a:8428/api/v1/write"}', undefined],
+  ])('with %s tells that Tandem is at %s', (own, url) => {
+    expect(urlInBase(base(`global: {external_labels: {cluster: a}}\nremote_write: [${own}]`))).toBe(url);
+  });
+});
+
+it.each([
+  ['https://tandem:9460', 'https://tandem:9460'],
+  ['http://tandem-ingest.monitoring.svc:9461', 'http://tandem-rollup.monitoring.svc:9463'],
+  ['http://localhost:9461', 'http://localhost:9463'],
+])('beside %s, /federate is at %s', (url, federateUrl) => {
+  expect(federateUrlOf(url)).toBe(federateUrl);
 });
 
 describe('a configuration written to another directory', () => {
@@ -109,12 +173,13 @@ describe('a base is rejected', () => {
     ['', 'the file is empty'],
     ['global: [', '1:'],
     ['global: {}', 'global.external_labels needs the label "cluster"'],
+    ['global: {external_labels: {cluster: "${SITE}"}}', 'write the value of "cluster" out'],
     ['global: {external_labels: {cluster: a}}\nscrape_config_files: [a.yml]', 'would be scraped by all servers'],
   ])('%j', (text, reason) => {
     expect(() => base(text)).toThrow(reason);
   });
 
   it('where it cannot be read', () => {
-    expect(() => readBase(path.join(dir.path, 'nothing.yml'), 'cluster')).toThrow('ENOENT');
+    expect(() => readBase(path.join(dir.path, 'nothing.yml'), () => 'cluster')).toThrow('ENOENT');
   });
 });

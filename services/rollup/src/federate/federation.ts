@@ -1,26 +1,22 @@
-import type { LogRecord, RecordReader } from '@tandem/log';
-import { TopicFollower } from '@tandem/log/follow';
-import { HEADER, isFederated } from '@tandem/records';
+import type { RecordReader } from '@tandem/log';
+import { parseSelector } from '@tandem/promql/syntax';
 import { Supervisor } from '@tandem/runtime/lifecycle';
 import type { MemoryBudget } from '@tandem/runtime/memory';
 import type { ReadinessCheck, Route } from '@tandem/runtime/server';
 import type { Logger, Metrics } from '@tandem/runtime/telemetry';
-import { inTurn } from '@tandem/runtime/time';
 
 import { ROLLUP_METRICS } from '../metrics.ts';
-import { CLOCK_SKEW_MS } from '../records/read-body.ts';
 import type { FederationSettings } from '../settings.ts';
 import { federateRoute } from './federate-route.ts';
+import { FollowedSeries } from './followed-series.ts';
 import { currentMetadata, type DescribedRules } from './metadata.ts';
-import { NewestSamples } from './newest-samples.ts';
 
-/** The interval at which inactive series are evicted. */
-const EVICT_INTERVAL_MS = 15_000;
+/** The interval at which ended series and idle selectors are dropped. */
+const SWEEP_INTERVAL_MS = 60_000;
 
 export interface FederationOptions {
   readonly log: RecordReader;
   readonly settings: FederationSettings;
-  /** The rules from which metric metadata is derived. */
   readonly rules: DescribedRules;
   readonly budget?: MemoryBudget;
   readonly logger: Logger;
@@ -34,77 +30,67 @@ export interface Federation {
   readonly name: 'federation';
   /** `GET /federate`. */
   readonly route: Route;
-  /** Passes once the whole lookback has been read. Until then the route responds with 503. */
+  /** Passes once the selectors that were warm at the start have been read. */
   readonly readiness: ReadinessCheck;
+  /** Replaces the selectors that are followed for all tenants without a scrape. They must be valid. */
+  keepWarm(selectors: readonly string[]): void;
   start(): Promise<void>;
   stop(): Promise<void>;
 }
 
 /**
- * Serves rule output to Prometheus servers that scrape it. Every instance reads all of `rollups`, so any of them can
- * give a complete response.
+ * Serves the deduplicated series and the results of rules to Prometheus servers that scrape them. An instance reads all
+ * partitions, so any of them can answer. It reads nothing until somebody asks.
  */
-export function createFederation({
-  log,
-  settings,
-  rules,
-  budget,
-  logger,
-  metrics,
-  now,
-}: FederationOptions): Federation {
-  const instruments = metrics.instruments(ROLLUP_METRICS);
-  const { topic, lookbackMs, maxSeries } = settings;
-  const samples = new NewestSamples({
-    ...settings,
-    budget,
-    now,
-    observer: {
-      refused: (dropped) => instruments.federatedRefused.inc(dropped),
-      unreadable: (problem) => {
-        instruments.unreadable.inc({ topic: 'rollups' });
-        logger.warn({ problem }, 'cannot decode a record in rollups, so it is not federated');
-      },
-    },
-  });
-  const wentBack = new Map<number, string>();
-  const take = (record: LogRecord, partition: number): void => {
-    if (isFederated(record.headers)) samples.addRecord(record);
-    const back = record.headers[HEADER.wentBack];
-    if (back === undefined || back === wentBack.get(partition)) return;
-    wentBack.set(partition, back);
-    samples.forgetFuture();
-  };
+export function createFederation(options: FederationOptions): Federation {
+  const { settings, rules, logger, metrics } = options;
+  // A process without rules must not export their metrics.
+  const { unreadable, federatedSeries, federatedSeriesLimit, federatedRefused } = ROLLUP_METRICS;
+  const instruments = metrics.instruments({ unreadable, federatedSeries, federatedSeriesLimit, federatedRefused });
   const supervisor = new Supervisor({ logger, metrics });
-  const stopping = new AbortController();
-  const task = { name: 'federation', problem: 'federation cannot read rollups, retrying', signal: stopping.signal };
-  const reader = new TopicFollower({
-    log,
-    topic,
+  const series = new FollowedSeries({
+    ...options,
     supervisor,
-    task,
-    startOf: (partition) => log.offsetAt(topic, partition, now() - lookbackMs - CLOCK_SKEW_MS),
-    take: async ({ records, partition }) => {
-      for (const record of records) await inTurn(() => take(record, partition));
+    onRefused: (tenant, refused) => {
+      instruments.federatedRefused.inc(refused.length);
+      const fields = { tenant, selector: refused[0]?.text, selectors: refused.length };
+      logger.warn(fields, 'the series of a selector do not fit, so its scrapes of /federate fail');
+    },
+    onUnreadable: (topic, problem) => {
+      instruments.unreadable.inc({ topic });
+      logger.warn({ topic, problem }, 'cannot decode a record, so it is not federated');
     },
   });
-  const readiness = (): string | undefined => (reader.isLoaded ? undefined : 'recorded series are still loading');
-  instruments.federatedSeriesLimit.set(maxSeries);
-  metrics.beforeRender(() => instruments.federatedSeries.set(samples.size));
+  instruments.federatedSeriesLimit.set(settings.maxSeries);
+  metrics.beforeRender(() => instruments.federatedSeries.set(series.size));
+  const stopping = new AbortController();
+  let hasBeenWarm = false;
+  const keepWarm = (texts: readonly string[]): void => {
+    const matches = texts.flatMap((text) => {
+      const parsed = parseSelector(text);
+      return parsed.ok ? { text, selector: parsed.value } : [];
+    });
+    series.keepWarm(matches);
+  };
+  let isStarted = false;
   return {
     name: 'federation',
-    route: federateRoute({ samples, metadata: currentMetadata(rules), settings, readiness, now }),
-    readiness,
+    route: federateRoute({ ...options, series, metadata: currentMetadata(rules) }),
+    readiness: () => {
+      hasBeenWarm ||= isStarted && series.isWarm;
+      return hasBeenWarm ? undefined : 'the series of rollup.federate.match are still loading';
+    },
+    keepWarm,
     start() {
-      void reader.start();
-      const evicting = { ...task, name: 'federation eviction', problem: 'cannot forget old series' };
-      void supervisor.repeat(evicting, { intervalMs: EVICT_INTERVAL_MS }, () => samples.evict());
+      keepWarm(settings.warm);
+      isStarted = true;
+      const task = { name: 'federation eviction', problem: 'cannot forget old series', signal: stopping.signal };
+      void supervisor.repeat(task, { intervalMs: SWEEP_INTERVAL_MS }, () => series.sweep());
       return Promise.resolve();
     },
     async stop() {
       stopping.abort();
-      await reader.ended();
-      samples.close();
+      await series.stop();
     },
   };
 }

@@ -1,5 +1,5 @@
 import { type Expression, metricOf } from '@tandem/promql/syntax';
-import type { PlannedRule } from '@tandem/rules/groups';
+import type { PlannedGroup, PlannedRule } from '@tandem/rules/groups';
 
 /** The TYPE and HELP of a recorded metric. */
 export interface MetricMetadata {
@@ -9,9 +9,11 @@ export interface MetricMetadata {
   readonly help: string;
 }
 
-/** The part of the rules that metadata is derived from. */
+/** The part of the rules that federation needs. */
 export interface DescribedRules {
-  readonly configured: readonly { readonly rules: readonly Pick<PlannedRule, 'rule'>[] }[];
+  readonly configured: readonly (Pick<PlannedGroup, 'replaces'> & {
+    readonly rules: readonly Pick<PlannedRule, 'rule'>[];
+  })[];
 }
 
 /** The name suffixes by which Prometheus recognises counters without metadata. */

@@ -1,198 +1,148 @@
-import type { LogRecord } from '@tandem/log';
-import { type FloatHistogram, fromMessage } from '@tandem/prometheus/histogram';
-import { type Fingerprint, isFarAhead, type Label } from '@tandem/prometheus/series';
+import { fromMessage } from '@tandem/prometheus/histogram';
+import { type Label, sharedLabel } from '@tandem/prometheus/series';
 import { FingerprintMap, labelValue, sortedLabels } from '@tandem/promql';
-import { METRIC_NAME } from '@tandem/promql/syntax';
-import { FEDERATED_KIND, HEADER } from '@tandem/records';
+import { METRIC_NAME, type Selector } from '@tandem/promql/syntax';
 import type { SampleReader } from '@tandem/remote-write';
 import { entryOf } from '@tandem/runtime/maps';
-import { type MemoryAccount, MemoryBudget } from '@tandem/runtime/memory';
 import { inTurn } from '@tandem/runtime/time';
 
-import { readBody } from '../records/read-body.ts';
+import { HeldSeries, type SampleValue } from './held-series.ts';
+import { Selection } from './selection.ts';
 
-interface NewestSamplesOptions {
-  /** A series is evicted after this long without a sample. */
-  readonly lookbackMs: number;
-  /** The series limit across all tenants, including series that went stale within the lookback. */
-  readonly maxSeries: number;
-  readonly budget?: MemoryBudget | undefined;
-  /** The maximum decompressed body size. */
-  readonly maxDecodedBytes: number;
+/** What all tenants hold together. */
+export class Usage {
+  series = 0;
+  bytes = 0;
+  /** The labels that were counted last, each in the place of its hash. Many series share one. */
+  readonly #counted = new Array<Label | undefined>(COUNTED_LABELS);
+
+  /** Estimates what a new series adds. */
+  bytesOfSeries(labels: readonly Label[]): number {
+    let bytes = BYTES.series + labels.length * BYTES.reference;
+    for (const label of labels) {
+      const place = sharedLabel(label).low & (COUNTED_LABELS - 1);
+      if (this.#counted[place] === label) continue;
+      bytes += BYTES.label + (label.name.length + label.value.length) * BYTES.character;
+      if (label.value.length <= MAX_SHARED_LENGTH) this.#counted[place] = label;
+    }
+    return bytes;
+  }
+}
+
+interface ReadOptions {
   /** Wall clock, Unix ms. */
-  readonly now: () => number;
-  readonly observer: NewestSamplesObserver;
+  readonly nowMs: number;
+  /** Older samples are passed over. */
+  readonly oldestMs: number;
+  /** Whether there is memory to remember the series that are not selected, which saves decoding their labels again. */
+  readonly remembersOthers: boolean;
+  readonly unreadable: (problem: string) => void;
 }
 
-/** Receives reports of dropped data. */
-interface NewestSamplesObserver {
-  /** Samples were dropped at the series limit, or for lack of memory. */
-  refused(samples: number): void;
-  unreadable(problem: string): void;
-}
-
-interface TenantSeries {
-  /** Indexes into `all`, whose free places are listed too. */
-  readonly byFingerprint: FingerprintMap;
-  readonly all: (CachedSeries | undefined)[];
-  readonly free: number[];
-  readonly byMetric: Map<string, Set<CachedSeries>>;
-}
-
+const BYTES = { series: 260, reference: 8, label: 200, character: 3, metric: 300, unselected: 40 };
+const COUNTED_LABELS = 1 << 16;
+const MAX_SHARED_LENGTH = 256;
 /** The return values of `SampleReader.series`. */
 const ACCEPTED = 0;
 const SKIPPED = -1;
-const SERIES_PER_STEP = 4096;
-const SERIES_BYTES = 1000;
-/** The series may always take this share of the memory budget, and more while nobody else needs it. */
-const OWN_SHARE = 1 / 8;
-/** A tenant gives up this share of its places at a time, because finding them takes a pass over all its series. */
-const YIELDED_SHARE = 1 / 64;
-const NO_SERIES: ReadonlyMap<string, ReadonlySet<CachedSeries>> = new Map();
+const SERIES_PER_STEP = 2048;
 
 /**
- * Keeps the newest sample of each series, from records in the format of `deduped`. Records may be repeated or out of
- * order. A stale series is therefore kept for the lookback, so that an older sample cannot revive it.
+ * Keeps the newest sample of each selected series of one tenant. Samples may be repeated or out of order. A stale series
+ * is therefore kept for the lookback, so that an older sample cannot revive it.
  */
 export class NewestSamples {
-  readonly #options: NewestSamplesOptions;
-  readonly #tenants = new Map<string, TenantSeries>();
-  readonly #budget: MemoryBudget;
-  readonly #account: MemoryAccount;
-  #size = 0;
+  readonly #usage: Usage;
+  readonly #byMetric = new Map<string, Set<HeldSeries>>();
+  /** Indexes into `#all`, whose free places are listed too. */
+  readonly #byFingerprint = new FingerprintMap();
+  readonly #all: (HeldSeries | undefined)[] = [];
+  readonly #free: number[] = [];
+  #unselected = new FingerprintMap();
+  #selection = new Selection([]);
+  #bytes = 0;
 
-  constructor(options: NewestSamplesOptions) {
-    this.#options = options;
-    this.#budget = options.budget ?? new MemoryBudget();
-    this.#account = this.#budget.open();
+  constructor(usage: Usage) {
+    this.#usage = usage;
   }
 
   get size(): number {
-    return this.#size;
+    return this.#byFingerprint.size;
   }
 
-  /** The series of a tenant by metric. */
-  of(tenant: string): ReadonlyMap<string, ReadonlySet<CachedSeries>> {
-    return this.#tenants.get(tenant)?.byMetric ?? NO_SERIES;
+  /** An estimate of its memory. */
+  get bytes(): number {
+    return this.#bytes;
   }
 
-  /** Returns a series' newest sample, unless it is a stale marker or older than the lookback. */
-  valueOf(
-    series: CachedSeries,
-  ): (Pick<CachedSample, 'timeMs'> & { readonly value: Exclude<CachedSample['value'], 'stale'> }) | undefined {
-    const nowMs = this.#options.now();
-    const sample = series.at(nowMs);
-    if (sample === undefined || sample.timeMs < nowMs - this.#options.lookbackMs) return undefined;
-    const { timeMs, value } = sample;
-    return value === 'stale' ? undefined : { timeMs, value };
+  get byMetric(): ReadonlyMap<string, ReadonlySet<HeldSeries>> {
+    return this.#byMetric;
   }
 
-  addRecord(record: LogRecord): void {
-    const { maxDecodedBytes, observer } = this.#options;
-    const isRaw = record.headers[HEADER.kind] === FEDERATED_KIND && !(HEADER.withheld in record.headers);
-    let refused = 0;
-    const problem = readBody(record, maxDecodedBytes, ({ tenant }) =>
-      this.#readerInto(this.#tenantOf(tenant), isRaw, () => refused++),
-    );
-    this.#account.hold(this.#size * SERIES_BYTES, 0);
-    if (refused > 0) observer.refused(refused);
-    if (problem !== undefined) observer.unreadable(problem);
+  /** Series that these selectors do not match stay until the next {@link sweep}. */
+  select(selectors: readonly Selector[]): void {
+    this.#selection = new Selection(selectors);
+    this.forgetUnselected();
   }
 
-  /** Evicts series that have no sample within the lookback. One that moves in its table meanwhile goes next time. */
-  async evict(): Promise<void> {
-    const nowMs = this.#options.now();
-    const oldestMs = nowMs - this.#options.lookbackMs;
-    for (const [name, tenant] of this.#tenants) {
-      const remove = this.#remover(tenant, (series) => series.lastMsAt(nowMs) < oldestMs);
-      let from = 0;
-      while (await inTurn(() => tenant.byFingerprint.prune(remove, from, (from += SERIES_PER_STEP))));
-      if (this.#tenants.get(name)?.byFingerprint.size === 0) this.#tenants.delete(name);
-    }
-    this.#account.hold(this.#size * SERIES_BYTES, 0);
-  }
-
-  /** Gives its memory back to the budget. */
-  close(): void {
-    this.#account.close();
+  forgetUnselected(): void {
+    if (this.#unselected.size === 0) return;
+    this.#count(-this.#unselected.size * BYTES.unselected);
+    this.#unselected = new FingerprintMap();
   }
 
   /** Drops the samples whose time has not come, because the rules have taken them back. */
-  forgetFuture(): void {
-    for (const { all } of this.#tenants.values()) for (const series of all) series?.forgetFuture();
+  forgetFuture(nowMs: number): void {
+    for (const series of this.#all) series?.forgetFuture(nowMs);
   }
 
-  /** Returns a function for `FingerprintMap.prune`, which removes the chosen series from the other tables too. */
-  #remover(
-    { all, free, byMetric }: TenantSeries,
-    isChosen: (series: CachedSeries) => boolean,
-  ): (index: number) => boolean {
-    return (index) => {
-      const series = all[index];
-      if (series === undefined || !isChosen(series)) return false;
-      all[index] = undefined;
-      free.push(index);
-      const others = byMetric.get(series.metric);
-      others?.delete(series);
-      if (others?.size === 0) byMetric.delete(series.metric);
-      this.#size--;
+  /** Removes the series that are too old or no longer selected. One that moves in its table meanwhile goes next time. */
+  async sweep(oldestMs: number, nowMs: number): Promise<void> {
+    const removeIfDone = (index: number): boolean => {
+      const series = this.#all[index];
+      series?.advance(nowMs);
+      if (series === undefined || (series.lastMs >= oldestMs && this.#selection.selects(series.metric, series.labels)))
+        return false;
+      this.#remove(index, series);
       return true;
     };
+    let from = 0;
+    while (await inTurn(() => this.#byFingerprint.prune(removeIfDone, from, (from += SERIES_PER_STEP))));
+    this.#byFingerprint.compact();
   }
 
-  /** Returns how many series there may be after the next record. */
-  #capacity(): number {
-    const { maxSeries } = this.#options;
-    if (this.#budget.hasRoomFor(0)) return maxSeries;
-    return Math.min(maxSeries, Math.max(this.#size, (this.#budget.limitBytes * OWN_SHARE) / SERIES_BYTES));
+  /** Returns the memory of each selector's series. One that several selectors match counts for each of them. */
+  async weigh(): Promise<ReadonlyMap<Selector, number>> {
+    const weights = new Map<Selector, number>();
+    const weighFrom = (from: number): void => {
+      for (const series of this.#all.slice(from, from + SERIES_PER_STEP)) {
+        if (series === undefined) continue;
+        for (const { selector, passes } of this.#selection.ofMetric(series.metric))
+          if (passes(series.labels)) weights.set(selector, (weights.get(selector) ?? 0) + series.bytes);
+      }
+    };
+    for (let from = 0; from < this.#all.length; from += SERIES_PER_STEP) await inTurn(() => weighFrom(from));
+    return weights;
   }
 
-  /** Takes places from the largest metric of a tenant that has over twice as many. Returns whether there is one. */
-  #makeRoomFor({ byFingerprint: own }: TenantSeries): boolean {
-    const largest = [...this.#tenants.values()].reduce((a, b) => (b.byFingerprint.size > a.byFingerprint.size ? b : a));
-    if (largest.byFingerprint.size <= 2 * own.size + 1) return false;
-    const metric = [...largest.byMetric.values()].reduce((a, b) => (b.size > a.size ? b : a));
-    const sizeBefore = this.#size;
-    const goal = sizeBefore - largest.byFingerprint.size * YIELDED_SHARE;
-    largest.byFingerprint.prune(this.#remover(largest, (series) => this.#size > goal && metric.has(series)));
-    this.#options.observer.refused(sizeBefore - this.#size);
-    return true;
-  }
-
-  #tenantOf(tenant: string): TenantSeries {
-    const empty = (): TenantSeries => ({ byFingerprint: new FingerprintMap(), all: [], free: [], byMetric: new Map() });
-    return entryOf(this.#tenants, tenant, empty);
-  }
-
-  #readerInto(tenant: TenantSeries, isRaw: boolean, refuse: () => void): SampleReader {
-    const { now, observer } = this.#options;
-    const nowMs = now();
-    const oldestMs = nowMs - this.#options.lookbackMs;
-    const fingerprint = { high: 0, low: 0 };
-    let series: CachedSeries | undefined;
-    let newLabels: readonly Label[] = [];
-    const capacity = this.#capacity();
-    let isFull = false;
-    const add = (timeMs: number, value: CachedSample['value']): void => {
-      // Expired samples must not use up the series limit.
-      if (timeMs < oldestMs) return;
-      if (series === undefined) isFull ||= this.#size >= capacity && !this.#makeRoomFor(tenant);
-      if (!isFull) series ??= this.#open(tenant, fingerprint, newLabels);
-      if (series === undefined) refuse();
-      else if (!isRaw || !series.isRecordedAfter(oldestMs, nowMs)) series.add({ timeMs, value, isRaw }, nowMs);
+  /** Returns a reader for one record. */
+  reader({ nowMs, oldestMs, remembersOthers, unreadable }: ReadOptions): SampleReader {
+    let series: HeldSeries | undefined;
+    const add = (timeMs: number, value: SampleValue): void => {
+      if (timeMs >= oldestMs && series !== undefined) this.#count(series.add(timeMs, value, nowMs));
     };
     return {
+      metrics: this.#selection.metrics,
       series: (high, low, labels) => {
-        fingerprint.high = high;
-        fingerprint.low = low;
-        const index = tenant.byFingerprint.get(high, low);
-        series = index === undefined ? undefined : tenant.all[index];
+        const index = this.#byFingerprint.get(high, low);
+        if (index !== undefined) series = this.#all[index];
+        else if (this.#unselected.get(high, low) !== undefined) return SKIPPED;
+        else series = this.#open(high, low, sortedLabels(labels()));
         if (series !== undefined) return ACCEPTED;
-        // The labels of a series that finds no room are not needed.
-        if (isFull) return ACCEPTED;
-        newLabels = sortedLabels(labels());
-        if (newLabels.some(({ name }) => name === METRIC_NAME)) return ACCEPTED;
-        observer.unreadable('a series has no name');
+        if (remembersOthers) {
+          this.#unselected.set(high, low, 0);
+          this.#count(BYTES.unselected);
+        }
         return SKIPPED;
       },
       sample: (_series, timeMs, value) => add(timeMs, value),
@@ -200,90 +150,39 @@ export class NewestSamples {
       histogram: (_series, timeMs, message) => {
         const histogram = fromMessage(message);
         if (histogram.ok) add(timeMs, histogram.value);
-        else observer.unreadable(histogram.error);
+        else unreadable(histogram.error);
       },
     };
   }
 
-  #open(tenant: TenantSeries, { high, low }: Fingerprint, labels: readonly Label[]): CachedSeries {
+  /** Returns nothing for a series that is not selected, or has no name. */
+  #open(high: number, low: number, labels: readonly Label[]): HeldSeries | undefined {
     const metric = labelValue(labels, METRIC_NAME);
-    // Unlike a filtered list, a copy has no spare room.
-    const series = new CachedSeries(metric, labels.filter(({ name }) => name !== METRIC_NAME).slice());
-    const index = tenant.free.pop() ?? tenant.all.length;
-    tenant.all[index] = series;
-    tenant.byFingerprint.set(high, low, index);
-    const others = tenant.byMetric.get(metric) ?? new Set();
-    tenant.byMetric.set(metric, others.add(series));
-    this.#size++;
+    if (metric === '' || !this.#selection.selects(metric, labels)) return undefined;
+    const nameAt = labels.findIndex(({ name }) => name === METRIC_NAME);
+    const series = new HeldSeries(metric, labels.toSpliced(nameAt, 1), this.#usage.bytesOfSeries(labels));
+    const index = this.#free.pop() ?? this.#all.length;
+    this.#all[index] = series;
+    this.#byFingerprint.set(high, low, index);
+    const others = entryOf(this.#byMetric, metric, () => new Set<HeldSeries>()).add(series);
+    this.#count(series.bytes + (others.size === 1 ? BYTES.metric : 0));
+    this.#usage.series++;
     return series;
   }
-}
 
-interface CachedSample {
-  /** Unix ms. */
-  readonly timeMs: number;
-  readonly value: number | FloatHistogram | 'stale';
-  /** Whether it is from `rollup.federate.match`, and not a rule's result. */
-  readonly isRaw: boolean;
-}
-
-const NONE: readonly CachedSample[] = [];
-
-/**
- * A series with its newest sample. If a sender's clock is ahead, samples from the future are held back until their
- * time.
- */
-export class CachedSeries {
-  readonly metric: string;
-  /** The labels sorted by name, without the metric name. */
-  readonly labels: readonly Label[];
-  /** It is changed in place, so that a new sample leaves no garbage. */
-  #newest: { -readonly [Field in keyof CachedSample]: CachedSample[Field] } | undefined;
-  /** Future samples, oldest first. */
-  #future = NONE;
-
-  constructor(metric: string, labels: readonly Label[]) {
-    this.metric = metric;
-    this.labels = labels;
+  #remove(index: number, series: HeldSeries): void {
+    this.#all[index] = undefined;
+    this.#free.push(index);
+    const others = this.#byMetric.get(series.metric);
+    others?.delete(series);
+    if (others?.size === 0) this.#byMetric.delete(series.metric);
+    this.#count(-series.bytes - (others?.size === 0 ? BYTES.metric : 0));
+    this.#usage.series--;
   }
 
-  /** The time of the last sample, including future ones. */
-  lastMsAt(nowMs: number): number {
-    return (this.#future.at(-1) ?? this.at(nowMs))?.timeMs ?? -Infinity;
-  }
-
-  /** Whether a rule's result is newer than a time, and has not ended. It hides a sent series with the same labels. */
-  isRecordedAfter(oldestMs: number, nowMs: number): boolean {
-    const newest = this.at(nowMs);
-    return newest !== undefined && !newest.isRaw && newest.value !== 'stale' && newest.timeMs > oldestMs;
-  }
-
-  /** Adds a sample, but ignores it unless it is newer than the current one, or a result in place of a raw one. */
-  add({ timeMs, value, isRaw }: CachedSample, nowMs: number): void {
-    const newestMs = this.at(nowMs)?.timeMs ?? -Infinity;
-    if (timeMs > nowMs) {
-      const others = this.#future.filter((sample) => sample.timeMs !== timeMs);
-      this.#future = [...others, { timeMs, value, isRaw }].sort((a, b) => a.timeMs - b.timeMs);
-    } else if (this.#newest === undefined) this.#newest = { timeMs, value, isRaw };
-    else if (timeMs > newestMs || (this.#newest.isRaw && !isRaw && timeMs === newestMs)) {
-      this.#newest.timeMs = timeMs;
-      this.#newest.value = value;
-      this.#newest.isRaw = isRaw;
-    }
-  }
-
-  forgetFuture(): void {
-    this.#future = NONE;
-  }
-
-  /** Returns the newest sample that is not in the future. */
-  at(nowMs: number): CachedSample | undefined {
-    // It was taken for the newest by a clock that was ahead.
-    if (isFarAhead(this.#newest?.timeMs, nowMs)) this.#newest = undefined;
-    if (this.#future.length > 0) {
-      this.#newest = this.#future.findLast(({ timeMs }) => timeMs <= nowMs) ?? this.#newest;
-      this.#future = this.#future.filter(({ timeMs }) => timeMs > nowMs);
-    }
-    return this.#newest;
+  #count(bytes: number): void {
+    if (bytes === 0) return;
+    this.#bytes += bytes;
+    this.#usage.bytes += bytes;
   }
 }

@@ -47,8 +47,6 @@ export interface GroupStateOptions {
   /** Whether this partition is the group's primary. */
   readonly isPrimary: boolean;
   readonly last: LastEvaluation;
-  /** Whether the group's series are only for `/federate`. */
-  readonly isFederatedOnly: boolean;
   /** Whether `rollups` already has an evaluation of this group. */
   readonly hasBegun: boolean;
   /** Where a version that has not begun goes on from. */
@@ -71,7 +69,6 @@ export class GroupState {
   fillsOf: (tenant: string) => LaneTick['fills'] = () => new Map();
   /** What each source has last said about the lanes that it owes. */
   readonly waits = new Map<number, readonly Wait[]>();
-  readonly isFederatedOnly: boolean;
   readonly isPrimary: boolean;
   readonly #merger: GroupMerger;
   readonly #last: LastEvaluation;
@@ -91,14 +88,13 @@ export class GroupState {
   #earlierPasses: EarlierPasses = { alertsMs: new Map(), provisionalMs: new Map() };
 
   constructor(options: GroupStateOptions) {
-    const { planned, sources, limits, isPrimary, last, isFederatedOnly, hasBegun, outset, engine } = options;
+    const { planned, sources, limits, isPrimary, last, hasBegun, outset, engine } = options;
     this.#alerts = engine.alertsOf(groupNameOf(planned.id));
     this.planned = planned;
     this.#merger = engine.open(planned, isPrimary, {
       waiting: () => this.pending.held(),
       lanesBehind: () => this.pending.lanesBehind + last.position.behind.size,
     });
-    this.isFederatedOnly = isFederatedOnly;
     this.isPrimary = isPrimary;
     this.#last = last;
     this.#hasBegun = hasBegun;

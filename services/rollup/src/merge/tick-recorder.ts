@@ -148,13 +148,12 @@ export class TickRecorder {
 
   #write(group: GroupState, lane: Lane, recorded: Recorded): void {
     const { forwarded, withheld } = group.duplicates.split(lane, recorded);
-    const kind = group.isFederatedOnly ? FEDERATED_KIND : undefined;
-    this.#encode(group, forwarded, { kind });
+    this.#encode(group, forwarded, { kind: undefined });
     if (withheld !== undefined) {
       this.#encode(group, withheld, { kind: FEDERATED_KIND, isWithheld: true });
       this.#context.observer.withheld(group.planned, withheld.elements);
     }
-    if (!group.isFederatedOnly) this.#run.history.current?.of(recorded.tenant).add(recorded.timeMs, [], recorded.ended);
+    this.#run.history.current?.of(recorded.tenant).add(recorded.timeMs, [], recorded.ended);
   }
 
   #encode(group: GroupState, output: Recorded, about: Pick<RecordAddress, 'kind' | 'isWithheld'>): void {

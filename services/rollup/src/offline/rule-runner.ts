@@ -62,7 +62,6 @@ export class RuleRunner {
         sources: 1,
         limits: NO_LIMITS,
         isPrimary: true,
-        isFederatedOnly: false,
         hasBegun: false,
         last: { position: levelAt(-Infinity) },
         engine,

@@ -54,7 +54,7 @@ export function forwardsRollups(config: Pick<RollupConfig, 'rollup' | 'forward'>
   return hasRules(config) || config.forward.targets.some(({ aggregate }) => aggregate.length > 0);
 }
 
-/** Returns whether any rules, aggregations or federation selectors are configured. */
+/** Returns whether any rules or aggregations are configured. */
 export function hasRollups(config: Pick<RollupConfig, 'rollup'>): boolean {
   return hasAnyRules(config.rollup);
 }

@@ -57,10 +57,12 @@ export function rollupSettings(config: RollupConfig): RollupSettings {
 }
 
 export function federationSettings({ stream, rollup: { federate }, ingest }: RollupConfig): FederationSettings {
+  const prefix = stream.kafka.topic_prefix;
   return {
-    topic: topicName(stream.kafka.topic_prefix, 'rollups'),
+    topics: { deduped: topicName(prefix, 'deduped'), rollups: topicName(prefix, 'rollups') },
+    warm: federate.match,
     lookbackMs: federate.lookback,
-    maxSeries: federate.max_series,
+    maxSeries: federate.max_series ?? Infinity,
     timeoutMs: federate.timeout,
     externalLabels: Object.entries(federate.external_labels).map(([name, value]) => ({ name, value })),
     tenantHeader: ingest.tenant_header,

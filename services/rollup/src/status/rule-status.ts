@@ -178,7 +178,6 @@ export class RuleStatus {
   }
 
   #sourceOf(planned: PlannedGroup): GroupReport['source'] {
-    if (this.#rules.isFederatedOnly(planned)) return 'federation';
     return planned.rules.some(({ rule }) => rule.expression === undefined) ? 'aggregation' : 'rules';
   }
 }

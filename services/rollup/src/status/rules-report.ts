@@ -55,10 +55,10 @@ export interface GroupReport {
   /** What the log calls it, if it has been renamed. */
   readonly storedAs?: { readonly name: string; readonly file: string };
   /**
-   * Whether it is from a rule file, a stream aggregation file or `rollup.federate.match`. A `broken` one stands for a
+   * Whether it is from a rule file or a stream aggregation file. A `broken` one stands for a
    * rule set that could not be applied, and has one failing rule that says why.
    */
-  readonly source: 'rules' | 'aggregation' | 'federation' | 'broken';
+  readonly source: 'rules' | 'aggregation' | 'broken';
   /** It is set if the rules run only for this tenant. */
   readonly tenant?: string;
   readonly interval: number;

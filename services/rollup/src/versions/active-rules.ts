@@ -56,10 +56,6 @@ export class ActiveRules {
     return this.#replaced.length > 0;
   }
 
-  isFederatedOnly({ id }: PlannedGroup): boolean {
-    return this.#rules.federatedOnly.has(id);
-  }
-
   /** Sets other rules before any have run, so that no old version is kept. */
   reset(rules: RollupRules): void {
     this.#rules = rules;
@@ -79,8 +75,7 @@ export class ActiveRules {
     const goesOn = (old: PlannedGroup): boolean =>
       names.has(nameOf(old)) || leaving.has(old) || coming.some((group) => sharesTenant(group, old));
     this.#replaced = [...this.#rules.groups, ...this.#replaced].filter((old) => !ids.has(old.id) && goesOn(old));
-    const federatedOnly = this.#replaced.filter((group) => this.isFederatedOnly(group)).map(({ id }) => id);
-    this.#rules = { ...rules, federatedOnly: new Set([...rules.federatedOnly, ...federatedOnly]) };
+    this.#rules = rules;
     this.#announceChange();
     return true;
   }

@@ -1,7 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { CUSTOM_BUCKETS, type FloatHistogram, toMessage } from '@tandem/prometheus/histogram';
 import type { SeriesInput } from '@tandem/remote-write';
-import { until } from '@tandem/testing';
 
 import type { FederationSettings } from '../../src/settings.ts';
 import { Federated, seriesOf, textOf, type Writing } from './federated.ts';
@@ -190,26 +189,11 @@ describe('GET /federate beyond Prometheus', () => {
     expect(await instance.lines('up')).toEqual([]);
   });
 
-  test('series beyond the limit are left out and counted', async () => {
-    const instance = await reading([up([[NOW_MS - 299_000, 1]]), up([[NOW_MS, 2]], 'b')], { maxSeries: 1 });
-    expect(await instance.lines('up')).toEqual([`up{job="a",instance=""} 1 ${NOW_MS - 299_000}`]);
-    const page = await instance.metrics.render();
-    expect(page).toContain('tandem_rollup_federated_refused_samples_total 1\n');
-    expect(page).toContain('tandem_rollup_federated_series 1\n');
-  });
-
-  test('a response that takes too long becomes a 503', async () => {
-    const instance = await reading([up([[NOW_MS, 1]])], { timeoutMs: 100 });
-    instance.tickMs = 60_000;
-    expect(await instance.ask('match[]=up')).toEqual({ status: 503, body: 'the response took longer than 100 ms\n' });
-  });
-
   test('an older sample that is read later does not revive a stale series', async () => {
     const instance = created();
     await instance.write([up([[NOW_MS, 'stale']]), up([[NOW_MS, 1]], 'b')], { partition: 0 });
     await instance.start();
     await instance.write([up([[NOW_MS - 10, 1]]), up([[NOW_MS, 1]], 'c')], { partition: 1 });
-    await until(async () => (await instance.lines('up')).length === 2, { what: 'the second partition' });
     expect(await instance.lines('up{job="a"}')).toEqual([]);
   });
 });

@@ -3,18 +3,31 @@ import { Buffer } from 'node:buffer';
 import { MemoryLog, MemoryLogStorage } from '@tandem/log/memory';
 import type { SeriesInput } from '@tandem/remote-write';
 import type { PlannedGroup } from '@tandem/rules/groups';
+import type { MemoryBudget } from '@tandem/runtime/memory';
 import type { HttpResponse } from '@tandem/runtime/server';
 import { createMetrics, type Metrics, NO_LOGGER } from '@tandem/runtime/telemetry';
-import { until } from '@tandem/testing';
 
 import { createFederation, type Federation } from '../../src/federate/federation.ts';
 import type { FederationSettings } from '../../src/settings.ts';
 import { bodyRecord } from '../body-record.ts';
 
-const TOPIC = 'rollups';
 const PARTITIONS = 2;
 
+export const SETTINGS: FederationSettings = {
+  topics: { deduped: 'deduped', rollups: 'rollups' },
+  warm: [],
+  maxDecodedBytes: 1 << 24,
+  lookbackMs: 300_000,
+  maxSeries: Infinity,
+  timeoutMs: 60_000,
+  externalLabels: [],
+  tenantHeader: 'X-Scope-OrgID',
+  defaultTenant: 'anonymous',
+};
+
 export interface Writing {
+  readonly topic?: keyof FederationSettings['topics'];
+  readonly headers?: Readonly<Record<string, string>>;
   readonly partition?: number;
   readonly tenant?: string;
 }
@@ -26,40 +39,35 @@ export class Federated {
   readonly log = new MemoryLog(this.storage);
   readonly federation: Federation;
   nowMs: number;
-  /** The clock advances by this much each time it is read. */
-  tickMs = 0;
 
-  constructor(nowMs: number, settings: Partial<FederationSettings> = {}, groups: readonly PlannedGroup[] = []) {
+  constructor(
+    nowMs: number,
+    settings: Partial<FederationSettings> = {},
+    groups: readonly PlannedGroup[] = [],
+    budget?: MemoryBudget,
+  ) {
     this.nowMs = nowMs;
-    this.storage.create({ name: TOPIC, partitions: PARTITIONS, policy: 'delete', maxRecordBytes: 1 << 20 });
+    for (const name of Object.values(SETTINGS.topics))
+      this.storage.create({ name, partitions: PARTITIONS, policy: 'delete', maxRecordBytes: 1 << 20 });
     this.federation = createFederation({
       log: this.log,
-      settings: {
-        topic: TOPIC,
-        maxDecodedBytes: 1 << 24,
-        lookbackMs: 300_000,
-        maxSeries: 1000,
-        timeoutMs: 10_000,
-        externalLabels: [],
-        tenantHeader: 'X-Scope-OrgID',
-        defaultTenant: 'anonymous',
-        ...settings,
-      },
+      settings: { ...SETTINGS, ...settings },
       rules: { configured: groups },
+      ...(budget && { budget }),
       logger: NO_LOGGER,
       metrics: this.metrics,
-      now: () => (this.nowMs += this.tickMs),
+      now: () => this.nowMs,
     });
   }
 
-  async write(series: readonly SeriesInput[], { partition = 0, tenant = 'anonymous' }: Writing = {}): Promise<void> {
-    await this.log.append([bodyRecord(series, { topic: TOPIC, partition, tenant, receivedAtMs: this.nowMs })]);
+  async write(series: readonly SeriesInput[], writing: Writing = {}): Promise<void> {
+    const { topic = 'deduped', partition = 0, tenant = 'anonymous', headers } = writing;
+    const record = bodyRecord(series, { topic, partition, tenant, receivedAtMs: this.nowMs });
+    await this.log.append([{ ...record, headers: { ...record.headers, ...headers } }]);
   }
 
-  /** Starts federation and waits until it has caught up. */
   async start(): Promise<this> {
     await this.federation.start();
-    await until(() => this.federation.readiness() === undefined, { what: 'all that was recorded' });
     return this;
   }
 
@@ -73,10 +81,13 @@ export class Federated {
   }
 
   /** Returns the sorted sample lines for the selectors, without metadata. */
-  async lines(...selectors: readonly string[]): Promise<readonly string[]> {
-    const { status, body } = await this.ask(
-      new URLSearchParams(selectors.map((text): [string, string] => ['match[]', text])),
-    );
+  lines(...selectors: readonly string[]): Promise<readonly string[]> {
+    return this.linesOf(SETTINGS.defaultTenant, selectors);
+  }
+
+  async linesOf(tenant: string, selectors: readonly string[]): Promise<readonly string[]> {
+    const query = new URLSearchParams(selectors.map((text): [string, string] => ['match[]', text]));
+    const { status, body } = await this.ask(query, { headers: { 'x-scope-orgid': tenant } });
     if (status !== 200) throw new Error(`${status}: ${textOf(body)}`);
     return textOf(body)
       .split('\n')

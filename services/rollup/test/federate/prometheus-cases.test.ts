@@ -114,16 +114,3 @@ describe('external labels', () => {
     ]);
   });
 });
-
-describe('before the reader has caught up', () => {
-  test.each([
-    ['', 503],
-    ['test_metric1', 503],
-    ['-not-a-valid-metric-name', 400],
-    ['not-a-valid-metric-name', 400],
-  ])('%p is answered %i', async (selector, status) => {
-    const instance = new Federated(NOW_MS);
-    const query = new URLSearchParams(selector === '' ? {} : { 'match[]': selector });
-    expect(await instance.ask(query)).toMatchObject({ status });
-  });
-});

@@ -5,7 +5,7 @@ import { until } from '@tandem/testing';
 
 import { createFederation, type Federation } from '../../src/federate/federation.ts';
 import { MINUTE, PARTITIONS, Pipeline, START_MS } from '../pipeline.ts';
-import { askFederation, seriesOf, textOf } from './federated.ts';
+import { askFederation, seriesOf, SETTINGS, textOf } from './federated.ts';
 
 const RULES = {
   groups: [{ name: 'jobs', rules: [{ record: 'job:requests:sum', expr: 'sum by (job) (requests_total)' }] }],
@@ -21,16 +21,7 @@ beforeAll(async () => {
   log = new MemoryLog(pipeline.storage);
   federation = createFederation({
     log,
-    settings: {
-      topic: 'rollups',
-      maxDecodedBytes: 1 << 24,
-      lookbackMs: 5 * MINUTE,
-      maxSeries: 100,
-      timeoutMs: 10_000,
-      externalLabels: [],
-      tenantHeader: 'X-Scope-OrgID',
-      defaultTenant: 'anonymous',
-    },
+    settings: SETTINGS,
     rules: { configured: pipeline.groups },
     logger: NO_LOGGER,
     metrics: createMetrics({ version: 'test', processMetrics: false }),

@@ -4,12 +4,12 @@ import { Refused } from '@tandem/admin/refused';
 import type { FederationPreview } from '@tandem/api/rules';
 import { parseText } from '@tandem/prometheus/exposition';
 import { METRIC_NAME } from '@tandem/promql/syntax';
-import { createFederation, type Federation, type FederationOptions } from '@tandem/rollup';
+import { createFederation, type Federation, type FederationOptions } from '@tandem/rollup/federate';
 import { federationSettings } from '@tandem/rollup/setup';
 import { clusterLabelsOf } from '@tandem/rule-sources';
+import { processBudget } from '@tandem/runtime/memory';
 import type { HttpResponse, Route } from '@tandem/runtime/server';
 import { createMetrics } from '@tandem/runtime/telemetry';
-import { sleep } from '@tandem/runtime/time';
 
 import { ruleGroupsOf } from '../check/reported-groups.ts';
 import type { Running } from '../trials/running-rules.ts';
@@ -19,12 +19,9 @@ import { admitToTenant, FEDERATE_PATH as PATH } from './tenant-access.ts';
 const FIRST_SERIES = 50;
 /** Each preview holds a whole response in memory. */
 const MAX_AT_ONCE = 2;
-/** The first preview waits this long for the recorded series. */
-const LOAD_MS = 10_000;
-const POLL_MS = 50;
 const COMMENT = '#'.codePointAt(0);
 
-/** Shows what `/federate` serves by calling its handler. A process without rollup reads `rollups` from the first use. */
+/** Shows what `/federate` serves by calling its handler. A process without rollup reads the log for its previews. */
 export class FederationPreviews {
   readonly #context: RulesContext;
   readonly #rules: { configured: FederationOptions['rules']['configured'] } = { configured: [] };
@@ -41,7 +38,7 @@ export class FederationPreviews {
     const { headers, tenant } = await admitToTenant(this.#context, request.headers, query.get('tenant') ?? '');
     return this.#limited(async () => {
       const local = this.#context.localRoutes.find(({ path }) => path === PATH);
-      const route = local ?? (await this.#ownRoute(running, request.signal));
+      const route = local ?? (await this.#ownRoute(running));
       const response = await route.handler({
         method: 'GET',
         path: PATH,
@@ -63,20 +60,16 @@ export class FederationPreviews {
     });
   }
 
-  async #ownRoute({ groups, url, problem }: Running, signal: AbortSignal): Promise<Route> {
-    if (url === undefined) throw new Refused(404, problem ?? `No rules are configured, so nothing serves ${PATH}.`);
+  async #ownRoute({ groups, url, problem }: Running): Promise<Route> {
+    if (url === undefined)
+      throw new Refused(404, problem ?? `No rules are configured. Ask "tandem rollup" or "tandem up" for ${PATH}.`);
     if (groups !== this.#describedGroups) {
       this.#describedGroups = groups;
       this.#rules.configured = ruleGroupsOf(groups, clusterLabelsOf(this.#context.config().dedup)).map(({ rules }) => ({
         rules: rules.map((rule) => ({ rule })),
       }));
     }
-    const { route, readiness } = await (this.#own ??= this.#start());
-    for (let waitedMs = 0; waitedMs < LOAD_MS && !signal.aborted; waitedMs += POLL_MS) {
-      if ((await readiness()) === undefined) break;
-      await sleep(POLL_MS, signal);
-    }
-    return route;
+    return (await (this.#own ??= this.#start())).route;
   }
 
   async #start(): Promise<Federation> {
@@ -84,8 +77,9 @@ export class FederationPreviews {
     stopping.throwIfAborted();
     // This process serves no federation, so it must not export the metrics of one.
     const metrics = createMetrics({ version, processMetrics: false });
-    const settings = federationSettings(config());
-    const federation = createFederation({ log, settings, rules: this.#rules, logger, metrics, now });
+    const settings = { ...federationSettings(config()), warm: [] };
+    const budget = processBudget();
+    const federation = createFederation({ log, settings, rules: this.#rules, budget, logger, metrics, now });
     stopping.addEventListener('abort', () => void federation.stop(), { once: true });
     await federation.start();
     return federation;

@@ -112,7 +112,7 @@ rollup:
   rule_files: [rules.yml]
   tenants: [{ tenant: team, rule_files: [team.yml] }]
   evaluation_interval: 2s
-  federate: { max_series: 2 }
+  federate: { match: [faulty, 'faulty:wide'], max_series: 2 }
   alerting: { enabled: true, silent_cluster: { after: 0s } }
 forward:
   targets: [{ name: store, url: '${receiverUrl}/store', aggregate: [{ match: [requests_total], without: [pod] }] }]

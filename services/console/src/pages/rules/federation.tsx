@@ -95,8 +95,8 @@ function Served({
       <Card title={plural(series, 'series', 'series')} aside={size}>
         {series === 0 ? (
           <Empty>
-            Nothing matches. <code>/federate</code> serves the recent results of rules, and the raw series that{' '}
-            <code>rollup.federate.match</code> selects.
+            Nothing matches. <code>/federate</code> serves the series that have a recent sample, and the results of
+            rules.
           </Empty>
         ) : (
           <Table label="Series" columns={COLUMNS} rows={first} />

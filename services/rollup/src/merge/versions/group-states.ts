@@ -11,12 +11,12 @@ interface GroupStatesOptions {
   readonly recorded: ReadonlyMap<string, Position>;
   /** An earlier owner may have consumed the partials before this offset. */
   readonly replayedUntil: number;
-  readonly optionsOf: (planned: PlannedGroup) => Omit<GroupStateOptions, 'planned' | 'isPrimary' | 'last' | 'hasBegun'>;
+  readonly common: Omit<GroupStateOptions, 'planned' | 'isPrimary' | 'last' | 'hasBegun'>;
 }
 
 /** Returns by id the versions that a merge partition still runs, each where its progress has left it. */
 export function groupStatesOf(options: GroupStatesOptions): Map<string, GroupState> {
-  const { all, onPrimary, recorded, replayedUntil, optionsOf } = options;
+  const { all, onPrimary, recorded, replayedUntil, common } = options;
   const lastByName = new Map<string, LastEvaluation>();
   for (const [id, position] of recorded) {
     const last = lastByName.get(groupNameOf(id));
@@ -39,7 +39,7 @@ export function groupStatesOf(options: GroupStatesOptions): Map<string, GroupSta
     // Beside an old version, which fills any gap, all partitions must switch at the first tick that they can.
     const isBesideOld = all.some(({ id }) => groupNameOf(id) === name && recorded.has(id));
     const outset = { earlier, replayedUntil: isAlone ? replayedUntil : 0, isBesideOld };
-    groups.set(planned.id, new GroupState({ ...optionsOf(planned), planned, isPrimary, last, hasBegun, outset }));
+    groups.set(planned.id, new GroupState({ ...common, planned, isPrimary, last, hasBegun, outset }));
   }
   return groups;
 }

@@ -94,12 +94,7 @@ export class GroupVersions {
       onPrimary: new Set(onPrimary),
       recorded: checkpoint.positions,
       replayedUntil,
-      optionsOf: (planned) => ({
-        sources,
-        limits: settings.pending,
-        isFederatedOnly: rules.isFederatedOnly(planned),
-        engine: context.engine,
-      }),
+      common: { sources, limits: settings.pending, engine: context.engine },
     });
     for (const group of running.values()) group.restore(lastOf(group.planned));
     const { addedMs } = added;
@@ -255,7 +250,7 @@ export class GroupVersions {
     const older = this.olderThan(group);
     if (stopped !== undefined && !group.lost.has(timeMs)) yield* this.#endingsOf(stopped, successor, group);
     if (older.length === 0) return;
-    for (const old of older.filter(({ isFederatedOnly }) => !isFederatedOnly))
+    for (const old of older)
       yield* this.#endingsOf({ lanes: old.retire(), rules: old.planned.rules, endOf: () => timeMs }, successor, old);
     const ended = older.map(({ planned }) => planned);
     for (const { id } of ended) this.#running.delete(id);

@@ -9,7 +9,7 @@ import type { PlannedRules } from './running-rules.ts';
 /** The keys that name the rules, or that decide whether they are refused. */
 export type RuleKeys = Pick<
   TandemConfig['rollup'],
-  'rule_files' | 'stream_aggregation_files' | 'per_cluster' | 'federate' | 'max_window' | 'unsupported'
+  'rule_files' | 'stream_aggregation_files' | 'per_cluster' | 'max_window' | 'unsupported'
 >;
 
 export interface PlannedVersion extends PlannedRules {
@@ -17,8 +17,8 @@ export interface PlannedVersion extends PlannedRules {
 }
 
 export function ruleKeysOf({ rollup }: TandemConfig): RuleKeys {
-  const { rule_files, stream_aggregation_files, per_cluster, federate, max_window, unsupported } = rollup;
-  return { rule_files, stream_aggregation_files, per_cluster, federate, max_window, unsupported };
+  const { rule_files, stream_aggregation_files, per_cluster, max_window, unsupported } = rollup;
+  return { rule_files, stream_aggregation_files, per_cluster, max_window, unsupported };
 }
 
 /** Plans a version of the rule files, by default the present one. @throws {CommandExit} 2, listing every problem */

@@ -35,8 +35,6 @@ const RULE_KEYS: ReadonlySet<string> = new Set([
   'rollup.backfill.drop_labels',
   'rollup.per_cluster.files',
   'rollup.per_cluster.groups',
-  'rollup.federate.match',
-  'rollup.federate.match_limit',
 ]);
 
 /** The keys that hold tenant limits and labels, which ingest can reload. */
@@ -125,6 +123,7 @@ export class RunningConfig {
       key === 'stream.encoding' ||
       (key === 'stream.partitions' && config.stream.partitions === this.#targets.partitions?.()) ||
       key === 'forward.targets' ||
+      key === 'rollup.federate.match' ||
       isOfIngest(key) ||
       // The topic of the rule sets is checked at startup.
       (readRules !== undefined && isReloadedSetKey(key) && hasRuleSets(this.#initial.rollup)) ||

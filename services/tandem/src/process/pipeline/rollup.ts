@@ -1,11 +1,10 @@
 import { embeddedDriverOf } from '@tandem/admin/log/embedded';
 import { type RepartitionedLog, topicName } from '@tandem/log';
-import { createFederation, hasLongWindows, hasSavedLeaves } from '@tandem/rollup';
-import { federationSettings, rollupSettings, rulePacker, RulesApi } from '@tandem/rollup/setup';
+import { type ActiveRules, hasLongWindows, hasSavedLeaves } from '@tandem/rollup';
+import { rollupSettings, rulePacker, RulesApi } from '@tandem/rollup/setup';
 import { brokenSetReport, type GroupReport } from '@tandem/rollup/status';
 import { clusterLabelsOf, hasRuleSets, longestLookbackOf, mayBringLongWindows, RuleSets } from '@tandem/rule-sources';
 import { TandemError } from '@tandem/runtime/errors';
-import { processBudget } from '@tandem/runtime/memory';
 import type { Logger } from '@tandem/runtime/telemetry';
 
 import type { TandemConfig } from '../../setup/config/schema.ts';
@@ -30,7 +29,7 @@ export function createRollupParts(
   options: ServiceOptions,
   log: RepartitionedLog,
   reception: Reception,
-): Partial<BuiltServices> {
+): Partial<BuiltServices> & { readonly rules: ActiveRules } {
   const { config, logger, metrics, instance, instances } = options;
   const settings = rollupSettings(config);
   const lastGood = options.files?.rules;
@@ -67,12 +66,6 @@ export function createRollupParts(
       })
     : undefined;
   const awaitsLongWindows = mayBringLongWindows(config.rollup);
-  const federation = createFederation({
-    ...common,
-    rules,
-    budget: processBudget(),
-    settings: federationSettings(config),
-  });
   const warnUnsaved = (error: unknown): void =>
     common.logger.warn({ error }, 'a restart reads all series as far back as the longest window');
   let maySave = false;
@@ -110,14 +103,14 @@ export function createRollupParts(
   const api = new RulesApi({ ...alerting, instance, instances, gone, report });
   const moving = untilCurrent(options, () => rollup.hasStarted && log.isSettled);
   return {
-    components: [rulesGate, notifier, rollup, federation, files, ...(sets === undefined ? [] : [behindGate(sets)])],
-    routes: [federation.route, ...api.routes],
+    rules,
+    components: [rulesGate, notifier, rollup, files, ...(sets === undefined ? [] : [behindGate(sets)])],
+    routes: api.routes,
     readiness: {
       rollup: async () =>
         moving() ??
         (await rollup.readiness()) ??
         (notifier.isLoaded ? undefined : 'the alerts of rules are being read'),
-      federation: federation.readiness,
     },
     onReloaded: reload,
     packedRules: rulePacker(() => api.reported(), Date.now),

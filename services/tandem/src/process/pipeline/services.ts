@@ -5,8 +5,10 @@ import { dedupTopics, joinStatuses } from '@tandem/dedup';
 import { sendingSchedule } from '@tandem/forward';
 import { createIngest } from '@tandem/ingest';
 import { type RepartitionedLog, topicName } from '@tandem/log';
-import { hasRollups } from '@tandem/rollup/setup';
+import { createFederation, type FederationOptions } from '@tandem/rollup/federate';
+import { federationSettings, hasRollups } from '@tandem/rollup/setup';
 import { type Component, onStop } from '@tandem/runtime/lifecycle';
+import { processBudget } from '@tandem/runtime/memory';
 import { SYSTEM_CLOCK } from '@tandem/runtime/time';
 
 import { destinationsOf } from '../../setup/config/destinations.ts';
@@ -20,6 +22,8 @@ import { untilCurrent } from './until-current.ts';
 interface Part extends Partial<BuiltServices> {
   /** Starts after all other components. */
   readonly last?: Component;
+  /** The rules that the process evaluates. */
+  readonly rules?: FederationOptions['rules'];
 }
 
 export async function createServices(options: ServiceOptions, log: RepartitionedLog): Promise<BuiltServices> {
@@ -31,9 +35,13 @@ export async function createServices(options: ServiceOptions, log: Repartitioned
   const ofAlerts = runs('alerts') ? await alerts(options, log) : {};
   const partitioned = await partitionServices(options, log, reception);
   const ofRollup = runs('rollup') ? await rollup(options, log, reception) : {};
+  // Without rules, `tandem up` runs no rollup, but still has series to serve.
+  const servesSeries = runs('rollup') || (runs('ingest') && runs('dedup'));
+  const ofFederation = servesSeries ? federation(options, log, ofRollup.rules) : {};
   // The services start in this order, from the end of the pipeline to its start.
   const { forward = {}, dedup = {}, threads = {} } = partitioned;
-  const parts: Part[] = [ofAlerts, threads, forward, ofRollup, dedup, runs('ingest') ? ingest(options, log) : {}];
+  const ofIngest = runs('ingest') ? ingest(options, log) : {};
+  const parts: Part[] = [ofAlerts, threads, forward, ofRollup, ofFederation, dedup, ofIngest];
   return {
     failOpen: parts.flatMap(({ failOpen = [] }) => failOpen),
     components: [...parts.flatMap(({ components = [] }) => components), ...parts.flatMap(({ last }) => last ?? [])],
@@ -84,6 +92,28 @@ async function rollup(options: ServiceOptions, log: RepartitionedLog, reception:
   if (!hasRollups(options.config)) return {};
   const { createRollupParts } = await import('./rollup.ts');
   return createRollupParts(options, log, reception);
+}
+
+function federation(
+  { config, logger, metrics }: ServiceOptions,
+  log: RepartitionedLog,
+  rules: Part['rules'] = { configured: [] },
+): Part {
+  const service = createFederation({
+    log,
+    rules,
+    settings: federationSettings(config),
+    budget: processBudget(),
+    logger: logger.child({ component: 'rollup' }),
+    metrics,
+    now: Date.now,
+  });
+  return {
+    components: [service],
+    routes: [service.route],
+    readiness: { federation: service.readiness },
+    onReloaded: (changed) => service.keepWarm(changed.rollup.federate.match),
+  };
 }
 
 async function partitionServices(

@@ -14,7 +14,7 @@ import { BorrowedMetrics, borrowLogger } from '../threads/shared-telemetry.ts';
 
 const bridge = joinMainThread<RollupHost>();
 const metrics = new BorrowedMetrics(bridge);
-const rules = new ActiveRules({ groups: [], federatedOnly: new Set() });
+const rules = new ActiveRules({ groups: [] });
 const loading = new AbortController();
 let layout: SeriesLayout = { version: 0, spread: [] };
 let store: RuleSource['store'];

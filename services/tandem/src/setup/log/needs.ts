@@ -84,7 +84,8 @@ export function needsOf(readers: Readers): Needs {
         const groups = [...targets, ...rollup('rollup'), ...others];
         // Forward may be yet to start, with targets that this process has never heard of.
         if (groups.length === 0 && !services.includes('forward')) groups.push(`${prefix}forward`);
-        return held(groups, Math.max(HISTORY_MS + MARGIN_MS, replayMs, rulesMs));
+        const lookbackMs = Math.max(HISTORY_MS, config.rollup.federate.lookback) + MARGIN_MS;
+        return held(groups, Math.max(lookbackMs, replayMs, rulesMs));
       }
       case 'partials':
         return held([...rollup('rollup-merge'), ...others], 0);

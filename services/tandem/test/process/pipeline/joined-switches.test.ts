@@ -59,7 +59,7 @@ class Installation {
   async start(): Promise<void> {
     const { storage, metrics } = this.pipeline;
     const config = this.#config;
-    const rules = new ActiveRules({ groups: [], federatedOnly: new Set() });
+    const rules = new ActiveRules({ groups: [] });
     const thread = {
       resetRules: (source: RuleSource) => rules.reset(planSource(source)),
       replaceRules: (source: RuleSource) => void rules.replace(planSource(source)),

@@ -7,7 +7,6 @@ import { needsOf, type Readers } from '../../../src/setup/log/needs.ts';
 const STORE = 'forward: { targets: [{ name: store, url: "http://127.0.0.1:1/write" }] }\n';
 const RULES = 'rollup: { rule_files: [rules.yml] }\n';
 const ALERTING = 'rollup: { rule_files: [rules.yml], alerting: { enabled: true, silent_cluster: { hold: 3h } } }\n';
-const FEDERATE = 'rollup: { federate: { match: [up] } }\n';
 const MINUTE_MS = 60_000;
 
 interface Situation extends Partial<Pick<Readers, 'services' | 'layoutVersion' | 'rulesLookbackMs'>> {
@@ -65,10 +64,9 @@ test.each<[string, string, Situation, readonly string[] | undefined]>([
   ['an ended replay holds nothing', 'deduped', { services: ['ingest'], stopped: ['forward-replay.store.1'] }, ['forward.store']],
   ['stopped rollup holds them', 'deduped', { config: RULES, stopped: ['rollup'] }, ['rollup']],
   ['removed rules hold nothing', 'deduped', { config: '', stopped: ['rollup'] }, []],
-  ['rollup holds its partial results', 'partials', { config: FEDERATE }, ['rollup-merge']],
+  ['rollup holds its partial results', 'partials', { config: RULES }, ['rollup-merge']],
   ['a target holds the results of rules', 'rollups', { config: STORE + RULES }, ['forward.store']],
   ['it still does after a reload without them', 'rollups', { config: STORE + RULES, reloaded: STORE }, ['forward.store']],
-  ['it does not hold what is only federated', 'rollups', { config: STORE + FEDERATE, running: ['forward.store'] }, []],
   ['the notifier holds the snapshots of alerts before its first start', 'rollups', { config: ALERTING }, ['rollup-notifier']],
   ['it lets go once alerting is off', 'rollups', { config: RULES, services: ['rollup'], stopped: ['rollup-notifier'] }, []],
   ['the active layout is held', 'deduped.v2', { layoutVersion: 2 }, ['forward.store']],
@@ -95,6 +93,7 @@ test.each<[string, string, Situation, number]>([
   ['a takeover', 'deduped', { config: 'dedup: { replay_window: 45m }' }, 45],
   ['the rules that run here', 'deduped', { config: RULES, rulesLookbackMs: () => 40 * MINUTE_MS }, 40],
   ['any rule that may run elsewhere', 'deduped', { config: RULES }, 62],
+  ['the first scrape of /federate', 'deduped', { config: 'rollup: { federate: { lookback: 50m } }' }, 52],
   ['/federate', 'rollups', { config: 'rollup: { federate: { lookback: 8m } }' }, 10],
   ['the alerts of a silent cluster', 'rollups', { config: ALERTING }, 182],
   ['a retry of rejects', 'rejects', { share: 1 }, 7 * 24 * 60],
@@ -108,7 +107,6 @@ const whenFull = (value: string): string => `storage: { when_full: ${value} }`;
 // prettier-ignore
 test.each<[string, string, Situation, readonly string[]]>([
   ['a store yields to rules', 'deduped', { config: STORE + RULES }, ['forward.store']],
-  ['and to federation', 'deduped', { config: STORE + FEDERATE }, ['forward.store']],
   ['and to another store', 'deduped', { config: TWO_STORES }, ['forward.store', 'forward.b']],
   ['and to one that a reload adds', 'deduped', { reloaded: TWO_STORES }, ['forward.store', 'forward.b']],
   ['and to that of another process', 'deduped', { running: ['forward.b'] }, ['forward.store', 'forward.b']],

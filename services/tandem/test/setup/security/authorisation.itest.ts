@@ -150,8 +150,7 @@ describe('tandem up with roles', () => {
     const config = `
 web: { config_file: $DIR/web.yml, enable_lifecycle: true, ${ROLES} }
 stream: { partitions: 1 }
-alerts: { config_file: $DIR/alertmanager.yml }
-rollup: { federate: { match: [up] } }`;
+alerts: { config_file: $DIR/alertmanager.yml }`;
     tandem = await startGuarded(config, { 'web.yml': USERS, 'alertmanager.yml': ALERTMANAGER_YML });
     ({ url } = tandem.server);
     await untilReady(url);

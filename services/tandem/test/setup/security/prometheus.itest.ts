@@ -63,8 +63,6 @@ ingest:
   credentials:
     - { username: alice, tenant: team1 }
     - { bearer_token_file: team2.token, tenant: team2 }
-dedup: { watermark_delay: 10s, watermark_patience: 15s }
-rollup: { evaluation_interval: 1s, federate: { match: [up] } }
 `;
     tandem = await launchTandem({ command: 'up', dir: folder.path, config, authorization: PASSWORD });
     replica = await launchPrometheus({ config: sender(tandem.url, tokenFile) });
@@ -83,7 +81,7 @@ rollup: { evaluation_interval: 1s, federate: { match: [up] } }
     return [...text.matchAll(/^up\{.*via="(\w+)"/gmu)].map(([, via = '']) => via);
   };
 
-  test('writes to each credential’s tenant, and each credential reads only its own rollups', async () => {
+  test('writes to each credential’s tenant, and each credential reads only its own series', async () => {
     const both = async (): Promise<boolean> => (await read(PASSWORD)).length > 0 && (await read(TOKEN)).length > 0;
     await until(both, { what: 'the series of both tenants' });
     expect(await read(PASSWORD)).toEqual(['password']);

@@ -24,7 +24,6 @@ web:
   allowed_origins: ['https://karma.example']
 stream: { partitions: 1 }
 alerts: { config_file: $DIR/alertmanager.yml }
-rollup: { federate: { match: [up] } }
 ingest:
   credentials:
     - { username: one, tenant: team1 }

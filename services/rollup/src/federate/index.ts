@@ -1,0 +1,1 @@
+export { createFederation, type Federation, type FederationOptions } from './federation.ts';
