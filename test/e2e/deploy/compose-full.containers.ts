@@ -50,11 +50,11 @@ describeWith('the full Compose stack', () => {
   const stack = new ComposeStack('full');
   let failover: Failover;
 
-  async function stopInTime(...services: string[]): Promise<void> {
-    await stack.compose('stop', ...services);
-    for (const service of services) {
-      expect([service, await inspect(containerOf(service), '{{.State.ExitCode}}')]).toEqual([service, '0']);
-    }
+  async function stopInTime(service: string): Promise<void> {
+    await stack.compose('stop', service);
+    const code = await inspect(containerOf(service), '{{.State.ExitCode}}');
+    if (code === '0') return;
+    throw new Error(`${service} ended with ${code}:\n${await stack.compose('logs', '--tail=30', service)}`);
   }
 
   beforeAll(() => stack.up(), UP_TIMEOUT_MS);
@@ -130,6 +130,7 @@ describeWith('the full Compose stack', () => {
     });
   });
 
-  test("stops Tandem's other services on SIGTERM before the engine has to kill them", () =>
-    stopInTime('ingest', 'rollup', 'console'));
+  test("stops Tandem's other services on SIGTERM before the engine has to kill them", async () => {
+    for (const service of ['console', 'ingest', 'rollup']) await stopInTime(service);
+  });
 });

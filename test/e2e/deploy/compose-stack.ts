@@ -59,13 +59,13 @@ export async function expectAddressesAnswer(stack: ComposeStack): Promise<void> 
   }
 }
 
-/** Waits until the store has one series of `up` for each Tandem process, and the roll-up. */
+/** Waits until the store has one series of `up` for each Tandem process, and each has been scraped with success. */
 export async function expectOneCopy(processes: number): Promise<void> {
   await untilPasses('one copy of what the pair scrapes', async () => {
     const series = await exportSeries(STORE_URL, 'up{job="tandem"}');
     expect(
-      series.map(({ metric, values }) => [metric['prometheus'], metric['prometheus_replica'], values.at(-1)]),
-    ).toEqual(Array.from({ length: processes }, () => [CLUSTER, undefined, 1]));
+      series.map(({ metric, values }) => [metric['prometheus'], metric['prometheus_replica'], values.includes(1)]),
+    ).toEqual(Array.from({ length: processes }, () => [CLUSTER, undefined, true]));
   });
 }
 

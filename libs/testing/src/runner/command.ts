@@ -39,6 +39,14 @@ export function inBackground(command: Command): Command {
   return ['nice', '-n', '7', ...command];
 }
 
+/**
+ * Lowers a command's priority a little. Podman puts all containers into one cgroup, which gets no more CPU than a single
+ * thread outside it. Beside dozens of equal threads, a stack's scrapes and shutdowns miss their deadlines.
+ */
+export function behindServers(command: Command): Command {
+  return ['nice', '-n', '4', ...command];
+}
+
 /** Builds the image, and runs a command in a network namespace with a container engine of its own. */
 export function withContainerEngine(command: Command): Command {
   return [process.execPath, join(ROOT, 'libs/testing/dist/containers/main.js'), ...command];

@@ -6,7 +6,7 @@ import { inOwnNamespaces, newNamespaces } from '../launch/namespaces.ts';
 import { availability } from '../launch/requirement.ts';
 import { redisServer } from '../redis/server.ts';
 import { acquireRedis, redis, type RedisEndpoint } from '../redis/standalone.ts';
-import { inBackground, ROOT, withContainerEngine } from './command.ts';
+import { behindServers, inBackground, ROOT, withContainerEngine } from './command.ts';
 import { runJest } from './jest.ts';
 import { inLanes } from './lanes.ts';
 import { failure, type Result } from './results.ts';
@@ -85,7 +85,7 @@ async function runOnSharedServers(files: readonly string[], flags: readonly stri
     broker = (await availability(kafka)).missing === undefined ? await acquireKafka() : undefined;
     leases = (await availability(redis)).missing === undefined ? await acquireRedis() : undefined;
     const env = { KAFKA_BROKERS: broker?.brokers.join(','), REDIS_URL: leases?.url };
-    return await runJest(files, { workers, flags: [...START_WHEN_IDLE, ...flags], env });
+    return await runJest(files, { workers, flags: [...START_WHEN_IDLE, ...flags], env, wrap: behindServers });
   } catch (error) {
     return [failure('the shared Kafka and Redis', String(error))];
   } finally {
