@@ -1,7 +1,7 @@
 import type { MemoryBudget } from '@tandem/runtime/memory';
 
 import { TenantWindows } from '../evaluate/tenant-windows.ts';
-import { decodeName, type PartSeries } from '../parts/part-series.ts';
+import { decodeName, isUnmatched, type PartSeries } from '../parts/part-series.ts';
 import type { Leaf } from '../plan/program.ts';
 
 /** The budget is asked whenever this many series have been added. */
@@ -40,7 +40,7 @@ export class FillRoom {
     const running = this.#running();
     for (const { tenant, high, low, name } of all) {
       const isIn = ({ stages }: TenantWindows): boolean => stages.get(tenant)?.isInAllLongWindows(high, low) === true;
-      if (isIn(this.#trial) || running.some(isIn)) continue;
+      if (isUnmatched({ name }) || isIn(this.#trial) || running.some(isIn)) continue;
       const { labels, cluster } = decodeName(name);
       this.#trial.stageOf(tenant).open(high, low, labels, cluster);
       if (++this.#added % SERIES_PER_CHECK === 0) this.#check();

@@ -16,7 +16,14 @@ import { entryOf } from '@tandem/runtime/maps';
 import { ByteWriter } from '../parts/bytes.ts';
 import { writeChunk } from '../parts/chunk.ts';
 import { joinChunk } from '../parts/join-chunk.ts';
-import { decodeName, encodeName, nameToText, type PartSeries, type SeriesName } from '../parts/part-series.ts';
+import {
+  decodeName,
+  encodeName,
+  nameToText,
+  type PartSeries,
+  type SeriesName,
+  UNMATCHED,
+} from '../parts/part-series.ts';
 import type { PastWindow } from '../parts/past-window.ts';
 import { coverOf, sealedUntil } from '../parts/spans.ts';
 import { ResultShapes } from '../plan/copies.ts';
@@ -45,7 +52,7 @@ export const UNSELECTED = -1;
 const REFUSED = -2;
 
 /** What a series takes beside its samples. A saved one also has a name, and in a long window a summary too. */
-const SERIES_BYTES = { heap: 32, offHeap: 128, saved: 400, long: 600 };
+const SERIES_BYTES = { heap: 32, offHeap: 128, saved: 400, long: 600, awaited: 24 };
 /** What a tenant takes without any series, and each of its leaves once it has matched one. */
 const OWN_BYTES = { tenant: 6000, leaf: 1200 };
 /** A series that began this long before its leaf gave way is not taken for the cause. */
@@ -132,6 +139,9 @@ export class SourceStage {
   readonly #tenant: string;
   /** The id of every series, including unselected ones. */
   readonly #ids = new FingerprintMap();
+  /** The unmatched series that parts have offered: 1 until the stream brings them, and then 0. */
+  readonly #awaited = new FingerprintMap();
+  #arrivals = 0;
   #unselectedFromMs: number | undefined;
   readonly #lists = new LeafLists();
   readonly #free: number[] = [];
@@ -277,12 +287,23 @@ export class SourceStage {
    * @param sender that cluster, or the single agent that sent it
    */
   open(high: number, low: number, labels: readonly Label[], cluster = '', sender = cluster): number {
+    if (this.#awaited.get(high, low) === 1) {
+      this.#awaited.set(high, low, 0);
+      this.#arrivals++;
+    }
     return this.#open(high, low, { labels, cluster }, sender);
   }
 
-  /** Opens a series of a part for some leaves. The others take it only if it returns. */
+  /** It rises whenever the stream brings an unmatched series, whose parts must then be read again. */
+  get arrivals(): number {
+    return this.#arrivals;
+  }
+
+  /** Opens a series of a part for some leaves, unless it is unmatched. The others take it only if it returns. */
   openFor(high: number, low: number, name: SeriesName, isWanted: (state: LeafState) => boolean): number {
-    return this.#open(high, low, name, name.cluster, isWanted);
+    if (name.cluster !== UNMATCHED) return this.#open(high, low, name, name.cluster, isWanted);
+    this.#awaited.set(high, low, 1);
+    return UNSELECTED;
   }
 
   #open(
@@ -340,7 +361,7 @@ export class SourceStage {
 
   /** Estimates its memory, and that of its results. */
   bytes(offHeapWeight: number): number {
-    const ownBytes = OWN_BYTES.tenant + this.#leaves.size * OWN_BYTES.leaf;
+    const ownBytes = OWN_BYTES.tenant + this.#leaves.size * OWN_BYTES.leaf + this.#awaited.size * SERIES_BYTES.awaited;
     return ownBytes + this.#leafBytes + this.shortages.keptBytes + this.#seriesBytes(offHeapWeight);
   }
 

@@ -36,6 +36,8 @@ export class TenantWindows {
   readonly #stages = new Map<string, SourceStage>();
   /** The covers that have been loaded, by key. */
   readonly #covers = new Map<string, Cover>();
+  /** How many unmatched series had arrived when the covers were loaded. */
+  readonly #arrivals = new WeakMap<SourceStage, number>();
   /** Samples up to this time (Unix ms) are in parts. If there are long windows, newer ones are never dropped. */
   sealedMs = -Infinity;
   /** It is set while the windows are under the memory budget. */
@@ -173,7 +175,11 @@ export class TenantWindows {
   /** Returns the covers that must be loaded before the leaves can be evaluated at a time. */
   missingCovers(leaves: readonly Leaf[], timeMs: number): readonly Cover[] {
     if (leaves.every(({ long }) => long === undefined)) return [];
-    for (const { holes } of this.#stages.values()) if (holes.takeReturn(timeMs)) this.forgetCovers();
+    for (const stage of this.#stages.values()) {
+      const hasArrivals = stage.arrivals > (this.#arrivals.get(stage) ?? 0);
+      if (hasArrivals) this.#arrivals.set(stage, stage.arrivals);
+      if (stage.holes.takeReturn(timeMs) || hasArrivals) this.forgetCovers();
+    }
     const covers = leaves.flatMap(({ long }) => (long === undefined ? [] : [coverOf(long, timeMs, this.sealedMs)]));
     return [...new Map(covers.map((cover) => [cover.key, cover])).values()].filter(({ key }) => !this.#covers.has(key));
   }

@@ -17,13 +17,15 @@ interface Withheld {
 }
 
 /**
- * The fill of a new window is `running`, and then `recent` while a rule reads the results from that time. That of a
- * first start is `first`.
+ * The fill of a new window is `running`. It is `short` if the log has too little, and `recent` while a rule reads the
+ * results from those times. That of a first start is `first`.
  */
-export type Fill = 'running' | 'recent' | 'first';
+export type Fill = 'running' | 'short' | 'recent' | 'first';
 
 const FILL_PROBLEMS: Readonly<Record<Fill, string>> = {
   running: 'the past of a new window is being read from the log or the store, so it has no results until that is done',
+  short:
+    'a new window reaches further back than the log, so it has no results until that is full, or until "tandem backfill" or rollup.backfill.url has filled it from a store',
   first: 'it reads samples from before the first start, so it has no results until the store has filled them in',
   recent:
     'it reads a rule whose new window has just been filled, so it has no results until its own has moved past that',

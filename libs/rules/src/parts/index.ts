@@ -3,12 +3,14 @@ export { readChunk, writeChunk } from './chunk.ts';
 export {
   decodeName,
   encodeName,
+  isUnmatched,
   keyOfSeries,
   nameToText,
   type PartSeries,
   PartSummariser,
   readSeries,
   readSummary,
+  UNMATCHED,
   writeSeries,
   writeSummary,
 } from './part-series.ts';

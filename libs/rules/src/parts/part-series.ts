@@ -43,6 +43,17 @@ export function decodeName(bytes: Uint8Array): SeriesName {
   return { cluster, labels: labelsFromTexts(texts) };
 }
 
+/**
+ * It takes the place of the cluster in the name of a series that a store has and the stream may yet bring. Several
+ * partitions can have such a series, and it counts only in the one where it arrives.
+ */
+export const UNMATCHED = '__tandem_unmatched__';
+const UNMATCHED_START = encodeName(`["${UNMATCHED}",`);
+
+export function isUnmatched({ name }: Pick<PartSeries, 'name'>): boolean {
+  return UNMATCHED_START.every((byte, at) => name[at] === byte);
+}
+
 /** Identifies a series within a part. */
 export function keyOfSeries({ tenant, high, low }: PartSeries): string {
   return `${high} ${low} ${tenant}`;
@@ -118,10 +129,10 @@ export class PartSummariser {
   add(series: PartSeries, level: number): void {
     const key = keyOfSeries(series);
     let known = this.#series.get(key);
-    if (known === undefined) {
+    if (known === undefined || (isUnmatched(known) && !isUnmatched(series))) {
       const { tenant, high, low, name } = series;
       // The name is copied, because a view would keep its whole record in memory.
-      known = { tenant, high, low, name: Uint8Array.from(name), summary: new Summary() };
+      known = { tenant, high, low, name: Uint8Array.from(name), summary: known?.summary ?? new Summary() };
       this.#series.set(key, known);
     }
     addToSummary(known.summary, series, level);

@@ -1,5 +1,5 @@
 import type { Matcher } from '@tandem/prometheus/series';
-import { groupingFilter, NO_LABELS } from '@tandem/promql';
+import { groupingFilter, intersect, type LabelFilter, NO_LABELS, WITHOUT_METADATA } from '@tandem/promql';
 import { MERGEABLE } from '@tandem/promql/aggregate';
 import { type Aggregation, childrenOf, type Expression, METRIC_NAME } from '@tandem/promql/syntax';
 import { entryOf } from '@tandem/runtime/maps';
@@ -118,7 +118,7 @@ function withValues(
 function leafOf(program: SeriesProgram, expression: Expression, scope: Scope, sampleIntervalMs: number): Leaf {
   const { node, maxWindowMs } = scope;
   // All of a cluster is in one partition anyway, so its rules share leaves whatever they do with them.
-  const partitionBy = node.group.perCluster === undefined ? scope.partitionBy : NO_LABELS;
+  const partitionBy = node.group.perCluster === undefined ? partitioningOf(expression, scope) : NO_LABELS;
   const long = longWindowOf(program, expression, { maxWindowMs, sampleIntervalMs });
   if (long !== undefined && scope.longWindowProblem !== undefined) refuse(scope.longWindowProblem, expression);
   const text = node.rule.text.slice(expression.span.from, expression.span.to);
@@ -132,6 +132,15 @@ function leafOf(program: SeriesProgram, expression: Expression, scope: Scope, sa
     aggregation: { operator: expression.operator, by: groupingFilter(expression.grouping) },
   };
   return { id, program, partitionBy, ...(long && { long }), ...aggregation };
+}
+
+/** A leaf keeps its id where the narrowing makes no difference to it, so that a rule shares it with its readers. */
+function partitioningOf(expression: Expression, { partitionBy, narrowedTo = partitionBy }: Scope): LabelFilter {
+  const kept = isMergeable(expression) ? groupingFilter(expression.grouping) : WITHOUT_METADATA;
+  const narrowed = intersect(partitionBy, narrowedTo);
+  const before = intersect(kept, partitionBy);
+  const after = intersect(kept, narrowed);
+  return before.mode === after.mode && before.labels.length === after.labels.length ? partitionBy : narrowed;
 }
 
 /** Makes a rule run for every active cluster, also where its own leaves find nothing. */

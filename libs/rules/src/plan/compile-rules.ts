@@ -112,7 +112,8 @@ function compileRule(scope: Scope): VectorProgram {
   compileResult(expression, { ...scope, dependencies: trial });
   const allowed = [...Array.from(trial.leaves.values(), (leaf) => leaf.partitionBy), ...trial.constants];
   const partitionBy = allowed.reduce((common, own) => intersect(common, own), scope.partitionBy);
-  return compileResult(expression, { ...scope, partitionBy });
+  const narrowedTo = trial.narrowings.reduce((common, own) => intersect(common, own), partitionBy);
+  return compileResult(expression, { ...scope, partitionBy, narrowedTo });
 }
 
 /** An alerting rule is all in one partition, so its branches have the leaves that it has. */

@@ -1,7 +1,7 @@
 // A replica that runs a rule too sends a copy of each result, with its external labels added (rollup's SPEC.md, "Sent and
 // recorded series").
 import type { Label } from '@tandem/prometheus/series';
-import { filterLabels, groupingFilter, intersect, type LabelFilter, labelValue, NO_LABELS } from '@tandem/promql';
+import { filterLabels, groupingFilter, intersect, type LabelFilter, labelValue, NO_LABELS, WITHOUT_NAME } from '@tandem/promql';
 import { childrenOf, type Expression, METRIC_NAME } from '@tandem/promql/syntax';
 import { entryOf } from '@tandem/runtime/maps';
 
@@ -29,10 +29,10 @@ export class ResultShapes {
   }
 }
 
-/** Narrows a partitioning so that a result of an expression and its copies meet, whatever labels those have gained. */
-export function withCopiesTogether(partitionBy: LabelFilter, expression: Expression): LabelFilter {
+/** Returns the labels on which a result of an expression agrees with its copies, whatever those have gained. */
+export function labelsSharedWithCopies(expression: Expression): LabelFilter {
   if (collectSelectors(expression).length === 0) return NO_LABELS;
-  return groupingsIn(expression).reduce((common, grouping) => intersect(common, grouping), partitionBy);
+  return groupingsIn(expression).reduce((common, grouping) => intersect(common, grouping), WITHOUT_NAME);
 }
 
 function groupingsIn(expression: Expression): readonly LabelFilter[] {

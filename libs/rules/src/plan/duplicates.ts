@@ -35,7 +35,7 @@ function duplicateLeaf({ rule, leaves = [] }: PlannedRule, metric: string, { gro
     matches: (text) => text === value,
   }));
   // Results keep the labels that their rule is partitioned by, so a duplicate goes to the same merge partition.
-  const partitionBy = leaves[0]?.partitionBy ?? NO_LABELS;
+  const partitionBy = (leaves.find(({ isSent }) => isSent) ?? leaves[0])?.partitionBy ?? NO_LABELS;
   const kept =
     rule.alerting === undefined && perCluster === undefined
       ? rule.expression && labelsKeptBy(rule.expression)

@@ -3,7 +3,7 @@ import { type Element, except, type LabelFilter, labelValue, NO_LABELS, SeriesSe
 import { type Expression, METRIC_NAME, type Selector } from '@tandem/promql/syntax';
 
 import { addSentLeaf } from './compile-leaf.ts';
-import { ResultShapes, withCopiesTogether } from './copies.ts';
+import { labelsSharedWithCopies, ResultShapes } from './copies.ts';
 import type { VectorProgram } from './program.ts';
 import { refuseSyntax } from './refused-syntax.ts';
 import { recordElements, storable, withinLimit } from './rule.ts';
@@ -49,11 +49,9 @@ function withoutCopies(sent: readonly Element[], results: readonly Element[]): r
   return sent.filter(({ labels }) => !shapes.originalsOf(labels).some((original) => recorded.has(original)));
 }
 
-/** The labels that an inlined rule sets cannot be used to partition its input, and a limit counts all its results. */
-function partitioningOf(ofReader: LabelFilter, { rule, group }: RuleNode): LabelFilter {
-  if (group.limit > 0) return NO_LABELS;
-  const ofInput = except(ofReader, [METRIC_NAME, ...rule.labels.map(({ name }) => name)]);
-  return withCopiesTogether(ofInput, rule.expression);
+/** The labels that an inlined rule sets cannot be used to partition its input. */
+function partitioningOf(ofReader: LabelFilter, { rule }: RuleNode): LabelFilter {
+  return except(ofReader, [METRIC_NAME, ...rule.labels.map(({ name }) => name)]);
 }
 
 /** The program returns what the rule records. */
@@ -61,10 +59,12 @@ function inlineRule(node: RuleNode, reader: Selector, scope: Scope, compile: Com
   const { rule, group, order } = node;
   const partitionBy = partitioningOf(scope.partitionBy, node);
   scope.dependencies.inlined.add(node);
+  // A limit counts all results together.
+  scope.dependencies.narrowings.push(group.limit > 0 ? NO_LABELS : labelsSharedWithCopies(rule.expression));
   try {
     refuseSyntax(node.written.expression);
     const program = compile(rule.expression, { ...scope, node, partitionBy });
-    const key = JSON.stringify([order, partitionBy]);
+    const key = JSON.stringify([order, partitionBy, scope.narrowedTo]);
     return (inputs) =>
       inputs.inlined(key, () => storable(withinLimit(recordElements(program(inputs), rule), group.limit)));
   } catch (error) {

@@ -10,6 +10,8 @@ export interface Scope {
   readonly node: RuleNode;
   /** Elements that agree on these labels must go to the same merge partition. More labels spread the work wider. */
   readonly partitionBy: LabelFilter;
+  /** The rules that are inlined need those labels narrowed to these. Leaves that lack all others stay as they are. */
+  readonly narrowedTo?: LabelFilter;
   /** Whether the group's primary evaluates all of the rule, including the rules that are inlined into it. */
   readonly isOnPrimary: boolean;
   readonly graph: RuleGraph;
@@ -34,10 +36,12 @@ export interface Dependencies {
   readonly inlined: Set<RuleNode>;
   /** What each constant may be partitioned by. It is on the primary, so the labels that it is given cannot count. */
   readonly constants: LabelFilter[];
+  /** What the results of each inlined rule may be partitioned by. */
+  readonly narrowings: LabelFilter[];
 }
 
 export function emptyDependencies(): Dependencies {
-  return { leaves: new Map(), historyLeaves: new Map(), inlined: new Set(), constants: [] };
+  return { leaves: new Map(), historyLeaves: new Map(), inlined: new Set(), constants: [], narrowings: [] };
 }
 
 /** Aborts the compilation of a rule that cannot be computed on the stream. */

@@ -3,7 +3,7 @@ import type { SourceStage } from '../evaluate/source-stage.ts';
 import type { TenantWindows } from '../evaluate/tenant-windows.ts';
 
 type Samples = 'find' | 'open' | 'moveTo' | 'add' | 'addHistogram' | 'addStaleMarker' | 'addPast' | 'onDropped';
-type Activity = 'markSeen' | 'passTime' | 'clusters' | 'activeSinceMs';
+type Activity = 'markSeen' | 'passTime' | 'clusters' | 'activeSinceMs' | 'arrivals';
 type Selection = 'metrics' | 'clusterOf' | 'clusterOfSender' | 'leavesOf' | 'selections' | 'shares' | 'overLimit';
 
 /** Takes the samples of one tenant. */

@@ -17,7 +17,7 @@ import { refuseOtherLabels } from './other-labels.ts';
 import { seriesText } from './query-text.ts';
 import type { Selection } from './selections.ts';
 import { SeriesPlaces } from './series-places.ts';
-import { type PlacedSeries, SpanReader } from './span-reader.ts';
+import { type PlacedSeries, SpanReader, unmatchedWarning } from './span-reader.ts';
 import { READ_SERIES_BYTES, StoreReader } from './store-reader.ts';
 
 const CONCURRENT_QUERIES = 4;
@@ -123,8 +123,8 @@ export class Backfill {
     const history = this.#stage('history', computed, 1);
     const layout = this.#options.layout();
     const places = new SeriesPlaces({ ...this.#options, layout, selections: raw, partitions, unpairedPartitions });
-    const reader = new SpanReader({ ...this.#options, store, places, isNanStale });
-    if (raw.length > 0) await places.learnFromStream(this.#startedMs);
+    const reader = new SpanReader({ ...this.#options, store, places, isNanStale, nowMs: this.#startedMs });
+    await places.learnFromStream(this.#startedMs);
     const sent = raw.filter((selection) => !selection.isSent || places.live.has(selection));
     const source = this.#stage('source', sent, partitions);
     if (sent.length > 0) {
@@ -225,7 +225,7 @@ export class Backfill {
         const selected = await reader.read(selection, span);
         if (selected.length === 0) this.#addGap(selection, span);
         for (const series of selected) {
-          const key = keyOfSeries(series);
+          const key = `${series.partition} ${keyOfSeries(series)}`;
           if (series.samples > (found.get(key)?.samples ?? -1)) found.set(key, series);
         }
       }
@@ -282,10 +282,12 @@ export class Backfill {
   }
 }
 
-function doubtsOf({ copied }: SpanReader): readonly string[] {
-  if (copied === undefined) return [];
+function doubtsOf({ copied, unmatched }: SpanReader): readonly string[] {
   const effect = 'the fullest one was taken, but expressions that the store evaluated may have counted all';
-  return [`the store has several copies of series such as ${seriesText(copied)}: ${effect}`];
+  return [
+    ...(copied ? [`the store has several copies of series such as ${seriesText(copied)}: ${effect}`] : []),
+    ...(unmatched ? [unmatchedWarning(unmatched)] : []),
+  ];
 }
 
 async function summarise(stages: readonly Stage[], untilMs: number): Promise<void> {

@@ -1,3 +1,4 @@
+import type { TimeRange } from '@tandem/promql/window';
 import { matcherText } from '@tandem/query-api';
 import { LOOKBACK_MS, type PlannedGroup } from '@tandem/rules/groups';
 import { SPAN_MS, spanAt, UNSEALED_MS } from '@tandem/rules/parts';
@@ -12,7 +13,7 @@ import { refuseOtherLabels } from './other-labels.ts';
 import { type RawSelection, type Selection, selectionsOf } from './selections.ts';
 import { SeriesPlaces } from './series-places.ts';
 import { sharesOf } from './shares.ts';
-import { type PlacedSeries, SpanReader } from './span-reader.ts';
+import { type PlacedSeries, SpanReader, unmatchedWarning } from './span-reader.ts';
 import { READ_SERIES_BYTES, StoreReader } from './store-reader.ts';
 
 export interface RecentFillOptions extends RecentTask, Omit<BackfillOptions, 'selections' | 'fromMs' | 'hole'> {
@@ -34,6 +35,8 @@ export class RecentFill {
   readonly #prepared: Prepared;
   readonly #index: PartIndex;
   readonly #done: Selection[] = [];
+  /** It names a series that has been left out. */
+  warning: string | undefined;
 
   private constructor(options: RecentFillOptions, prepared: Prepared) {
     this.#options = options;
@@ -51,12 +54,12 @@ export class RecentFill {
     const unpairedPartitions = await log.partitions(settings.topics.windows);
     const layout = options.layout();
     const places = new SeriesPlaces({ ...options, layout, selections: raw, partitions, unpairedPartitions });
-    if (raw.length > 0) await places.learnFromStream(now());
+    await places.learnFromStream(now());
     const fill = new RecentFill(options, { selections, places, isNanStale });
     // A selection that the store refuses must not fail the others, so the smallest are compared first.
     const live = [...places.live].sort(([, a], [, b]) => a.length - b.length);
     const firstShares = live.flatMap(([selection]) => fill.#sharesOf(selection).slice(0, 1));
-    await refuseOtherLabels(fill.#readerFor(LOOKBACK_MS), places, firstShares, now());
+    await refuseOtherLabels(fill.#readerFor(LOOKBACK_MS, now()), places, firstShares, now());
     return fill;
   }
 
@@ -81,18 +84,24 @@ export class RecentFill {
 
   async #read(window: Window, selection: Selection, toMs: number): Promise<readonly PlacedSeries[]> {
     const range = { fromMs: toMs - selection.reachMs, toMs };
-    const reader = this.#readerFor(selection.reachMs);
-    if (selection.kind === 'raw' || !selection.usesRecorded) return reader.read(selection, range);
-    // A Prometheus adds its external labels to what it has recorded, so the rule is evaluated in place of those series.
-    const misfit = (await reader.misfitAt(selection, range.fromMs)) ?? (await reader.misfitAt(selection, toMs));
-    const evaluated = misfit && recentSelectionsOf(this.#options.groups, window, false);
-    return reader.read(evaluated?.find((each) => identityOf(each) === identityOf(selection)) ?? selection, range);
+    const reader = this.#readerFor(selection.reachMs, toMs);
+    const all = await reader.read(await this.#fitting(window, selection, reader, range), range);
+    this.warning ??= reader.unmatched && unmatchedWarning(reader.unmatched);
+    return all;
   }
 
-  #readerFor(reachMs: number): SpanReader {
+  async #fitting(window: Window, selection: Selection, reader: SpanReader, range: TimeRange): Promise<Selection> {
+    if (selection.kind === 'raw' || !selection.usesRecorded) return selection;
+    // A Prometheus adds its external labels to what it has recorded, so the rule is evaluated in place of those series.
+    const misfit = (await reader.misfitAt(selection, range.fromMs)) ?? (await reader.misfitAt(selection, range.toMs));
+    const evaluated = misfit && recentSelectionsOf(this.#options.groups, window, false);
+    return evaluated?.find((each) => identityOf(each) === identityOf(selection)) ?? selection;
+  }
+
+  #readerFor(reachMs: number, nowMs: number): SpanReader {
     const { client, room } = this.#options;
     const maxSeries = (room?.spareBytes ?? Infinity) / (READ_SERIES_BYTES * Math.max(1, reachMs / SPAN_MS));
-    return new SpanReader({ ...this.#options, ...this.#prepared, store: new StoreReader(client, maxSeries) });
+    return new SpanReader({ ...this.#options, ...this.#prepared, nowMs, store: new StoreReader(client, maxSeries) });
   }
 
   async #write(selection: Selection, all: readonly PlacedSeries[], toMs: number): Promise<void> {

@@ -1,11 +1,11 @@
 import { readToBarrier, type RecordReader } from '@tandem/log';
 import { fromMessage } from '@tandem/prometheus/histogram';
-import { agentOfSeries, fingerprintOf, type Label, pairOfSeries } from '@tandem/prometheus/series';
+import { agentOfSeries, clusterOfSeries, fingerprintOf, type Label, pairOfSeries } from '@tandem/prometheus/series';
 import { FingerprintMap, labelValue, matchesAll, sortedLabels } from '@tandem/promql';
 import { METRIC_NAME } from '@tandem/promql/syntax';
 import { HEADER, isWatermark } from '@tandem/records';
 import type { SampleReader } from '@tandem/remote-write';
-import { decodeName, type PartSeries, UNSEALED_MS } from '@tandem/rules/parts';
+import { decodeName, isUnmatched, type PartSeries, UNSEALED_MS } from '@tandem/rules/parts';
 import { entryOf } from '@tandem/runtime/maps';
 
 import { partitionOfSeries, type SeriesLayout } from '../long-windows/series-owner.ts';
@@ -44,8 +44,11 @@ export class SeriesPlaces {
   /** An index into `#places`, or {@link SKIPPED} for a series that is not selected. */
   readonly #ids = new FingerprintMap();
   readonly #places: Place[] = [];
-  /** The names of the senders. They tell the series of an Operator's pair from those of a plain one. */
-  readonly #clusters = new Set<string>();
+  /**
+   * By the cluster that the labels of series name, the HA clusters that send those. The two differ for an Operator's
+   * pair, and if a URL names the sender. All other senders have the empty name.
+   */
+  readonly #senders = new Map<string, Set<string>>();
   /** The selections by the metric that they name, or else under the empty string. */
   readonly #byMetric: ReadonlyMap<string, readonly RawSelection[]>;
   /** The labels of a selected series that the stream has now. */
@@ -80,8 +83,9 @@ export class SeriesPlaces {
 
   learnFromPart(partition: number, { tenant, high, low, name }: PartSeries): void {
     if (tenant !== this.#options.tenant || this.#ids.get(high, low) !== undefined) return;
-    const { cluster } = decodeName(name);
-    this.#clusters.add(cluster);
+    if (isUnmatched({ name })) return;
+    const { cluster, labels } = decodeName(name);
+    this.#noteSender(labels, cluster);
     this.#ids.set(high, low, this.#places.push({ partition, cluster }) - 1);
   }
 
@@ -90,20 +94,37 @@ export class SeriesPlaces {
     return this.#places[this.#ids.get(high, low) ?? SKIPPED];
   }
 
-  /** A series that Tandem has not seen goes where ingest would put it. */
-  placeOf(labels: readonly Label[]): Place {
-    const known = this.find(labels);
-    if (known !== undefined) return known;
+  /** Returns the cluster that a series' labels name. */
+  clusterOf(labels: readonly Label[]): string {
+    return clusterOfSeries(labels, this.#options.clusterLabel);
+  }
+
+  /** Whether the stream has any series whose labels name a cluster. */
+  has(cluster: string): boolean {
+    return this.#senders.has(cluster);
+  }
+
+  /** Returns where ingest would put a series that Tandem has not seen, for each sender that may have it. */
+  candidatesFor(labels: readonly Label[]): readonly Place[] {
+    const senders = this.#senders.get(this.clusterOf(labels)) ?? new Set(['']);
+    const pair = pairOfSeries(labels, this.#options.clusterLabel);
+    const likely = pair !== '' && senders.has(pair) ? [pair] : [...senders];
+    const places = likely.map((sender) => this.#placeIn(sender, labels));
+    return [...new Map(places.map((place) => [place.partition, place])).values()];
+  }
+
+  #placeIn(sender: string, labels: readonly Label[]): Place {
     const { tenant, clusterLabel, layout, partitions, unpairedPartitions } = this.#options;
-    const { low } = fingerprintOf(labels);
-    const pair = pairOfSeries(labels, clusterLabel);
-    const cluster = pair !== '' && this.#clusters.has(pair) ? pair : agentOfSeries(labels, clusterLabel);
-    if (cluster === '') return { cluster, partition: (low >>> 0) % unpairedPartitions };
+    const cluster = sender || agentOfSeries(labels, clusterLabel);
+    if (cluster === '') return { cluster, partition: (fingerprintOf(labels).low >>> 0) % unpairedPartitions };
     return { cluster, partition: partitionOfSeries({ tenant, cluster, labels }, layout.spread, partitions) };
   }
 
+  #noteSender(labels: readonly Label[], sender: string): void {
+    entryOf(this.#senders, this.clusterOf(labels), () => new Set()).add(sender);
+  }
+
   #readerOf(tenant: string, place: Place): SampleReader {
-    this.#clusters.add(place.cluster);
     const ignore = (): void => undefined;
     return {
       series: (high, low, labels) => {
@@ -125,6 +146,7 @@ export class SeriesPlaces {
   }
 
   #add(labels: readonly Label[], place: Place, isExample: boolean): number {
+    this.#noteSender(labels, place.cluster);
     const candidates = ['', labelValue(labels, METRIC_NAME)].flatMap((metric) => this.#byMetric.get(metric) ?? []);
     const selecting = candidates.filter(({ matchers }) => matchesAll(matchers, labels));
     if (selecting.length === 0) return SKIPPED;

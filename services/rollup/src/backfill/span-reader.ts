@@ -3,11 +3,14 @@ import { fingerprintOf, type Label } from '@tandem/prometheus/series';
 import { labelsKey } from '@tandem/promql';
 import type { TimeRange } from '@tandem/promql/window';
 import type { ListedHistogram, StoreSeries } from '@tandem/query-api';
-import { ByteWriter, encodeName, nameToText, type PartSeries, writeChunk } from '@tandem/rules/parts';
+import { ByteWriter, encodeName, nameToText, type PartSeries, UNMATCHED, writeChunk } from '@tandem/rules/parts';
 import { hideName, recordElements } from '@tandem/rules/reads';
+import { entryOf } from '@tandem/runtime/maps';
 
 import { HISTORY_PARTITION } from '../long-windows/part-index.ts';
 import { restoreHistograms } from './histograms.ts';
+import { type Ongoing, ONGOING_MS, ongoingAmong } from './ongoing.ts';
+import { seriesText } from './query-text.ts';
 import type { ComputedSelection, RawSelection, Selection } from './selections.ts';
 import type { Place, SeriesPlaces } from './series-places.ts';
 import { stepsIn, type StoreReader, timesOf } from './store-reader.ts';
@@ -20,12 +23,14 @@ export interface PlacedSeries extends PartSeries {
 
 export interface SpanReaderOptions {
   readonly store: Pick<StoreReader, 'samples' | 'evaluate'>;
-  readonly places: Pick<SeriesPlaces, 'find' | 'placeOf'>;
+  readonly places: Pick<SeriesPlaces, 'find' | 'clusterOf' | 'has' | 'candidatesFor'>;
   readonly tenant: string;
   readonly replicaLabel: string;
   /** Labels that the store has and the stream does not. */
   readonly dropLabels: readonly string[];
   readonly isNanStale: boolean;
+  /** The time at which the places were learned, Unix ms. */
+  readonly nowMs: number;
 }
 
 interface Misfit {
@@ -36,23 +41,81 @@ interface Misfit {
 /** A float, a native histogram or a stale marker. */
 type Entry = readonly [timeMs: number, value: number | ListedHistogram | 'stale'];
 
+interface ReadSeries {
+  readonly labels: readonly Label[];
+  readonly entries: readonly Entry[];
+}
+
+/** Says that a series does not count yet. */
+export function unmatchedWarning(example: readonly Label[]): string {
+  const which = `series that Tandem has not received, such as ${seriesText(example)}`;
+  return `the store has ${which}: the past of each counts only once it arrives`;
+}
+
 /** Reads a selection's samples in one span from the store, and encodes them as the stream would have had them. */
 export class SpanReader {
   readonly #options: SpanReaderOptions;
   readonly #writer = new ByteWriter();
   /** The labels of a series that the store has more than once. */
   copied: readonly Label[] | undefined;
+  /** The labels of a series that counts only once the stream has it. */
+  unmatched: readonly Label[] | undefined;
+  readonly #ongoing = new Map<Selection, Promise<Ongoing>>();
 
   constructor(options: SpanReaderOptions) {
     this.#options = options;
   }
 
+  /** An unmatched series comes once for each partition in which it may arrive. */
   async read(selection: Selection, span: TimeRange): Promise<readonly PlacedSeries[]> {
-    if (selection.kind !== 'raw') return this.#computed(selection, span);
+    const all = await this.#seriesOf(selection, span);
+    const placed: PlacedSeries[] = [];
+    for (const { labels, entries } of all) {
+      const known = this.#knownPlaceOf(selection, labels);
+      const places = known
+        ? [known]
+        : this.#placesOfUnknown(selection, labels, await this.#ongoingOf(selection, span, all));
+      for (const place of places) placed.push(this.#encode(labels, entries, place));
+    }
+    return placed;
+  }
+
+  async #seriesOf(selection: Selection, range: TimeRange): Promise<readonly ReadSeries[]> {
+    if (selection.kind !== 'raw') return this.#computed(selection, range);
     const { places } = this.#options;
-    const stored = await this.raw(selection, span);
+    const stored = await this.raw(selection, range);
     const all = selection.isSent ? stored.filter(({ labels }) => places.find(labels) !== undefined) : stored;
-    return all.map((series) => this.#encode(series.labels, this.#entriesOf(series), places.placeOf(series.labels)));
+    return all.map((series) => ({ labels: series.labels, entries: this.#entriesOf(series) }));
+  }
+
+  /** The stream has no results, so only their cluster can be matched. */
+  #knownPlaceOf({ kind }: Selection, labels: readonly Label[]): Place | undefined {
+    const { places } = this.#options;
+    if (kind === 'raw') return places.find(labels);
+    const cluster = places.clusterOf(labels);
+    return cluster === '' || places.has(cluster) ? HISTORY : undefined;
+  }
+
+  /** A series that has ended counts, as for a ruler on the store, unless its cluster goes on outside the stream. */
+  #placesOfUnknown({ kind }: Selection, labels: readonly Label[], ongoing: Ongoing): readonly Place[] {
+    const { places } = this.#options;
+    const candidates = kind === 'raw' ? places.candidatesFor(labels) : [HISTORY];
+    const cluster = places.clusterOf(labels);
+    const isElsewhere = ongoing.clusters.has(cluster) && !places.has(cluster);
+    if (!isElsewhere && !ongoing.series.has(labels)) return candidates.slice(0, 1);
+    this.unmatched ??= labels;
+    return candidates.map(({ partition }) => ({ partition, cluster: UNMATCHED }));
+  }
+
+  /** @param read the series in the span. The store is asked again only if that ends before the present. */
+  #ongoingOf(selection: Selection, span: TimeRange, read: readonly ReadSeries[]): Promise<Ongoing> {
+    const { places, nowMs } = this.#options;
+    return entryOf(this.#ongoing, selection, async () => {
+      const lately = { fromMs: nowMs - ONGOING_MS, toMs: nowMs };
+      const all = span.toMs >= nowMs ? read : await this.#seriesOf(selection, lately);
+      const sampled = all.map(({ labels, entries }) => ({ labels, times: entries.map(([timeMs]) => timeMs) }));
+      return ongoingAmong(sampled, nowMs, (labels) => places.clusterOf(labels));
+    });
   }
 
   /** Returns series with the labels that they have in the stream. */
@@ -100,7 +163,7 @@ export class SpanReader {
   }
 
   /** Takes the store's own samples of a rule, and evaluates the rule at the steps that have none nearby. */
-  async #computed(selection: ComputedSelection, span: TimeRange): Promise<readonly PlacedSeries[]> {
+  async #computed(selection: ComputedSelection, span: TimeRange): Promise<readonly ReadSeries[]> {
     const { store } = this.#options;
     const { text, query, steps, usesRecorded } = selection;
     const { intervalMs } = steps;
@@ -122,13 +185,10 @@ export class SpanReader {
     };
     for (const series of own) add(series, this.#entriesOf(series));
     for (const series of evaluated) add(series, atSteps(this.#entriesOf(series), missing, intervalMs));
-    return [...merged.values()].map(({ labels, entries }) =>
-      this.#encode(
-        labels,
-        entries.toSorted(([a], [b]) => a - b),
-        HISTORY,
-      ),
-    );
+    return [...merged.values()].map(({ labels, entries }) => ({
+      labels,
+      entries: entries.toSorted(([a], [b]) => a - b),
+    }));
   }
 
   /** Of series that end up with the same labels, the one with most samples counts. Mixing them would double sums. */

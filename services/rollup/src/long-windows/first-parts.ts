@@ -1,13 +1,10 @@
 // Brings what a store had at a first start into the windows in memory (SPEC.md, "The first start").
 import type { Leaf } from '@tandem/rules/groups';
-import { decodeName, spanAt } from '@tandem/rules/parts';
+import { isUnmatched, spanAt } from '@tandem/rules/parts';
 import type { RuleWindows } from '@tandem/rules/source';
 
 import { type Author, FIRST_STAGE, type IndexedPart, type PartIndex } from './part-index.ts';
 import type { PartStore } from './part-store.ts';
-
-/** Whether a cluster sends to this partition. */
-export type IsSending = (tenant: string, cluster: string) => boolean;
 
 /** Returns the stage of the parts that hold the past of another's windows in memory. */
 export function firstStageOf(stage: string): string {
@@ -19,10 +16,14 @@ export function lastUseOf({ fromMs, keepMs }: IndexedPart): number {
   return spanAt(0, fromMs).toMs + keepMs;
 }
 
-/** What has been taken of a part: all but the series of some clusters of its tenant. */
-interface Taken {
-  tenant: string;
-  readonly without: Set<string>;
+/** The tenant of a part's unmatched series, and how many such series had arrived when the part was read. */
+interface Awaiting {
+  readonly tenant: string;
+  readonly arrivals: number;
+}
+
+function hasArrivals({ stages }: RuleWindows, { tenant, arrivals }: Awaiting): boolean {
+  return (stages.get(tenant)?.arrivals ?? 0) !== arrivals;
 }
 
 /** Reads each part once for a set of leaves, so windows that are rebuilt or have got new leaves read them again. */
@@ -32,7 +33,7 @@ export class FirstParts {
   readonly #owner: Author;
   #listed: { readonly backfilled: number; readonly parts: readonly IndexedPart[] } | undefined;
   /** By the sequence number of the part. */
-  readonly #taken = new Map<number, Taken>();
+  readonly #taken = new Map<number, Awaiting | 'whole'>();
   #leaves: readonly Leaf[] | undefined;
 
   constructor(index: PartIndex, store: PartStore, owner: Author) {
@@ -41,29 +42,23 @@ export class FirstParts {
     this.#owner = owner;
   }
 
-  /**
-   * A store may have clusters that do not send to Tandem. Their series would seem to stand still from the start on, so
-   * they are left out until the cluster sends.
-   */
-  async load(windows: RuleWindows, timeMs: number, isSending: IsSending = () => true): Promise<void> {
+  /** A part with unmatched series is read again when the stream has brought any. */
+  async load(windows: RuleWindows, timeMs: number): Promise<void> {
     if (windows.leaves !== this.#leaves) this.#taken.clear();
     this.#leaves = windows.leaves;
     // What rules have recorded before their own windows were filled is wrong, while samples of the stream are right.
     const isPreferred = this.#owner.stage === 'history';
     for (const part of this.#parts()) {
       const before = this.#taken.get(part.sequence);
-      const hasNews = before === undefined || [...before.without].some((cluster) => isSending(before.tenant, cluster));
-      if (!hasNews || lastUseOf(part) < timeMs) continue;
-      const taken: Taken = { tenant: '', without: new Set() };
+      if (before === 'whole' || lastUseOf(part) < timeMs) continue;
+      if (before !== undefined && !hasArrivals(windows, before)) continue;
+      let awaiting: Awaiting | undefined;
       await this.#store.readPart(part, (series) => {
-        const { tenant, high, low, name } = series;
-        const stage = windows.stageOf(tenant);
-        const cluster = stage.find(high, low) === undefined ? decodeName(name).cluster : '';
-        taken.tenant = tenant;
-        if (cluster === '' || isSending(tenant, cluster)) stage.addPast(series, isPreferred);
-        else taken.without.add(cluster);
+        const stage = windows.stageOf(series.tenant);
+        stage.addPast(series, isPreferred);
+        if (isUnmatched(series)) awaiting ??= { tenant: series.tenant, arrivals: stage.arrivals };
       });
-      this.#taken.set(part.sequence, taken);
+      this.#taken.set(part.sequence, awaiting ?? 'whole');
     }
   }
 

@@ -15,7 +15,7 @@ import type { Loss } from '../records/losses.ts';
 import { readSampleTimes } from '../sample-times.ts';
 import { keyOfCoverage } from './coverage.ts';
 import { findDeletedUntilMs, hasVanished, type NewestPart } from './deleted-parts.ts';
-import { FirstParts, type IsSending } from './first-parts.ts';
+import { FirstParts } from './first-parts.ts';
 import { droppedIn, holesFor } from './holes.ts';
 import { type Author, type PartIndex, SERVICE_WRITER } from './part-index.ts';
 import { PartStore, type PartStoreOptions } from './part-store.ts';
@@ -52,8 +52,6 @@ interface Upcoming {
   readonly timeMs: number;
   /** The time of the oldest evaluation with a long window that has not run in some lane, including this one. */
   readonly oldestMs: number;
-  /** Only a source knows. */
-  readonly isSending?: IsSending;
 }
 
 /** Moves one partition's samples into parts as they age, and loads what its long windows need from them. */
@@ -86,10 +84,10 @@ export class LongWindows {
   }
 
   /** Makes the windows ready for an evaluation. Everything that it writes is committed when it resolves. */
-  async prepare(windows: RuleWindows, { leaves, timeMs, oldestMs, isSending }: Upcoming): Promise<void> {
+  async prepare(windows: RuleWindows, { leaves, timeMs, oldestMs }: Upcoming): Promise<void> {
     const { index } = this.#options;
     await this.#lookForFirstParts(timeMs);
-    await this.#first.load(windows, timeMs, isSending);
+    await this.#first.load(windows, timeMs);
     // Without long windows the topics need not exist. If they do, parts of earlier rules still expire.
     if (windows.longReachMs === 0 && !index.hasLongWindows) return;
     const isSealing = sealedUntil(oldestMs) > windows.sealedMs;

@@ -12,6 +12,7 @@ import {
   spanAt,
   spansOf,
   TOP_LEVEL,
+  UNMATCHED,
 } from '@tandem/rules/parts';
 
 import type { RollupSettings } from '../settings.ts';
@@ -284,6 +285,7 @@ export class PartStore {
     const partitions = await log.partitions(topics.deduped);
     return ({ tenant, name }) => {
       const { cluster: stored, labels } = decodeName(name);
+      if (stored === UNMATCHED) return true;
       // A part may name no cluster for a series without a replica. Its labels then tell the agent.
       const goesByLabel = stored === '' && part.stage === 'source' && byLabels !== undefined;
       const cluster = goesByLabel ? agentOfSeries(labels, clusterLabelOf(byLabels, tenant)) : stored;

@@ -1,4 +1,4 @@
-// Which recording rules depend on a window whose past is being read (see "New rules" in SPEC.md).
+// Which recording rules depend on a window that lacks some of its past (see "New rules" in SPEC.md).
 import type { Fill } from '@tandem/rules/merge';
 import { isAlerting, type PlannedGroup, type PlannedRule } from '@tandem/rules/groups';
 import { UNSEALED_MS } from '@tandem/rules/parts';
@@ -9,7 +9,7 @@ import type { PartIndex } from '../long-windows/part-index.ts';
 import type { LogAccess } from '../settings.ts';
 import { type Beginnings, readsIn } from './beginnings.ts';
 import type { FirstStart } from './first-start.ts';
-import { type LogStarts, readLogStarts } from './past-samples.ts';
+import { hasLostNothing, type LogStarts, readLogStarts } from './past-samples.ts';
 import { Wholeness } from './wholeness.ts';
 
 interface FillingOptions extends LogAccess {
@@ -23,15 +23,25 @@ interface FillingOptions extends LogAccess {
 }
 
 /** A window that gets its past in the background, and that a rule depends on. */
-interface Dependency {
+interface Dependency extends Way {
   readonly window: Window;
   /** The rule or subquery that has it. */
   readonly reader: RuleReads;
-  /** For this long, its results reach the rule through the history. */
+}
+
+/** For how long the results of one rule reach another through the history. */
+interface Way {
+  readonly reachMs: number;
+  /** The same with each long window as an hour. */
   readonly lagMs: number;
-  /** The same without the ranges on the way, which a first start fills too. */
+  /** The same without the ranges, which a first start fills too. */
   readonly intervalsMs: number;
 }
+
+const DIRECT: Way = { reachMs: 0, lagMs: 0, intervalsMs: 0 };
+const NO_FILLS: ReadonlyMap<PlannedRule, Fill> = new Map();
+/** A rule names the first of these that it waits for. */
+const FILLS_BY_RANK: readonly Fill[] = ['running', 'short', 'recent'];
 
 /** Returns the recording rules that have no results in a tenant. */
 export type FillsOf = (tenant: string) => ReadonlyMap<PlannedRule, Fill>;
@@ -48,6 +58,7 @@ export class Filling {
   #logStarts: LogStarts = {};
   /** It is only asked for once a window lacks something. */
   #hasStore = true;
+  #isLogWhole = false;
   #refreshedForMs = -Infinity;
 
   constructor(options: FillingOptions) {
@@ -67,19 +78,26 @@ export class Filling {
         ? []
         : [{ rule, reads: rule.reads }],
     );
-    const fills = new Map<PlannedRule, Fill>();
-    for (const { rule, reads } of recording) {
-      const fill = await this.#fillOf(reads, timeMs);
-      if (fill !== undefined) fills.set(rule, fill);
-    }
-    if (firstStart.isOver(timeMs)) return () => fills;
-    await firstStart.refreshFor(timeMs, signal);
+    // A store's samples count for one tenant, so these are the most rules that wait in any.
+    const lacking: typeof recording = [];
+    for (const each of recording) if (await this.#lacksWithoutStore(each.reads, timeMs)) lacking.push(each);
+    const isFirst = !firstStart.isOver(timeMs);
+    if (!isFirst && lacking.length === 0) return () => NO_FILLS;
+    if (isFirst) await firstStart.refreshFor(timeMs, signal);
+    const fillsIn = (tenant: string): ReadonlyMap<PlannedRule, Fill> => {
+      const fills = new Map<PlannedRule, Fill>();
+      for (const { rule, reads } of lacking) {
+        const fill = this.#fillOf(reads, timeMs, tenant);
+        if (fill !== undefined) fills.set(rule, fill);
+      }
+      for (const { rule, reads } of isFirst ? recording : [])
+        if (this.#awaitsStore(reads, tenant, timeMs)) fills.set(rule, 'first');
+      return fills;
+    };
     const byTenant = new Map<string, ReadonlyMap<PlannedRule, Fill>>();
-    const waitingIn = (tenant: string): (readonly [PlannedRule, Fill])[] =>
-      recording.filter(({ reads }) => this.#awaitsStore(reads, tenant, timeMs)).map(({ rule }) => [rule, 'first']);
     return (tenant) => {
-      firstStart.see(tenant, timeMs);
-      return entryOf(byTenant, tenant, () => new Map([...fills, ...waitingIn(tenant)]));
+      if (isFirst) firstStart.see(tenant, timeMs);
+      return entryOf(byTenant, tenant, () => fillsIn(tenant));
     };
   }
 
@@ -93,16 +111,17 @@ export class Filling {
     });
   }
 
-  async #fillOf(rule: RuleReads, timeMs: number): Promise<Fill | undefined> {
-    const lacking = (): readonly Dependency[] =>
-      this.#dependenciesOf(rule).filter((each) => isFilledLater(each.window) && this.#lacks(each, timeMs, each.lagMs));
-    let found = lacking();
-    if (timeMs > this.#refreshedForMs && found.some(({ window }) => isLong(window))) {
-      await this.#refresh(timeMs);
-      found = lacking();
-    }
-    if (found.length === 0) return undefined;
-    return found.some((each) => this.#lacks(each, timeMs, 0)) ? 'running' : 'recent';
+  async #lacksWithoutStore(rule: RuleReads, timeMs: number): Promise<boolean> {
+    if (this.#fillOf(rule, timeMs) === undefined) return false;
+    if (timeMs <= this.#refreshedForMs || !this.#dependenciesOf(rule).some(({ window }) => isLong(window))) return true;
+    await this.#refresh(timeMs);
+    return this.#fillOf(rule, timeMs) !== undefined;
+  }
+
+  #fillOf(rule: RuleReads, timeMs: number, tenant?: string): Fill | undefined {
+    const all = this.#dependenciesOf(rule).filter(({ window }) => isFilledLater(window));
+    const lacks = new Set(all.map((each) => this.#lackOf(each, timeMs, tenant)));
+    return FILLS_BY_RANK.find((fill) => lacks.has(fill));
   }
 
   /** Retention may have removed what a window was waiting for, so the start of the log is read again too. */
@@ -110,22 +129,31 @@ export class Filling {
     const { index, hasStore, signal } = this.#options;
     await index.refreshFor(timeMs, signal);
     this.#hasStore = await hasStore();
+    this.#isLogWhole = hasLostNothing(await readLogStarts(this.#options));
     // A log that has lost nothing has nothing from before its first record either, so no rule waits for that time.
     this.#logStarts = await readLogStarts(this.#options, true);
     this.#refreshedForMs = timeMs;
   }
 
-  /** Whether a window has waited for its fill at a tick, or within some time before it. */
-  #lacks({ window, reader }: Dependency, tickMs: number, withinMs: number): boolean {
+  /** Returns why a window keeps a rule from recording at a tick, if it does. */
+  #lackOf({ window, reader, lagMs, reachMs }: Dependency, tickMs: number, tenant?: string): Fill | undefined {
     const { beginnings, index, stepsAt } = this.#options;
     const filled = [...(isLong(window) ? [window] : []), ...window.sources.filter(({ isSubquery }) => isSubquery)];
     const firstMs = this.#firstMs.get(window.key);
     const begunMs = Math.max(...filled.map((each) => beginnings.of(each) ?? firstMs ?? Infinity));
     // It has always run, or else an old version still records in its place.
-    if (!Number.isFinite(begunMs)) return false;
-    const timeMs = Math.min(tickMs, Math.max(begunMs, tickMs - withinMs));
-    const facts = { beginnings, index, logStarts: this.#logStarts, steps: stepsAt(timeMs), timeMs };
-    return new Wholeness({ ...facts, hasStore: this.#hasStore }).awaitsFill(window, reader);
+    if (!Number.isFinite(begunMs)) return undefined;
+    const lackAt = (wantedMs: number): ReturnType<Wholeness['lackOf']> => {
+      const timeMs = Math.min(tickMs, Math.max(begunMs, wantedMs));
+      const facts = { beginnings, index, logStarts: this.#logStarts, steps: stepsAt(timeMs), tenant, timeMs };
+      return new Wholeness({ ...facts, hasStore: this.#hasStore, isLogWhole: this.#isLogWhole }).lackOf(window, reader);
+    };
+    const lack = lackAt(tickMs);
+    if (lack !== undefined) return lack === 'log' ? 'running' : 'short';
+    if (lagMs === 0) return undefined;
+    // A long range may include the results of a short wait, but not those of one that has lasted over an hour.
+    const earlier = lackAt(tickMs - lagMs) ?? lackAt(Math.max(begunMs + UNSEALED_MS, tickMs - reachMs));
+    return earlier === undefined ? undefined : 'recent';
   }
 
   #dependenciesOf(rule: RuleReads): readonly Dependency[] {
@@ -133,21 +161,18 @@ export class Filling {
     if (known !== undefined) return known;
     const longest = new Map<Window, Dependency>();
     const lags = new Map<RuleReads, number>();
-    const visit = (reader: RuleReads, lagMs: number, intervalsMs: number, path: readonly RuleReads[]): void => {
+    const visit = (reader: RuleReads, way: Way, path: readonly RuleReads[]): void => {
       // A cycle of rules ends here.
-      if (path.includes(reader) || lagMs <= (lags.get(reader) ?? -Infinity)) return;
-      lags.set(reader, lagMs);
+      if (path.includes(reader) || way.lagMs <= (lags.get(reader) ?? -Infinity)) return;
+      lags.set(reader, way.lagMs);
       for (const { windows, sources } of reader.selectors.values()) {
         for (const window of windows.filter((each) => isFilledLater(each) || readsPast(each)))
-          longest.set(window, { window, reader, lagMs, intervalsMs });
+          longest.set(window, { window, reader, ...way });
         const history = windows.find(({ stage }) => stage === 'history');
-        for (const source of sources) {
-          const stepMs = history === undefined ? 0 : source.intervalMs;
-          visit(source, lagMs + lagThrough(history, source), intervalsMs + stepMs, [...path, reader]);
-        }
+        for (const source of sources) visit(source, wayThrough(way, history, source), [...path, reader]);
       }
     };
-    visit(rule, 0, 0, []);
+    visit(rule, DIRECT, []);
     return entryOf(this.#dependencies, rule, () => [...longest.values()]);
   }
 }
@@ -157,9 +182,12 @@ function isFilledLater(window: Window): boolean {
   return isLong(window) || window.sources.some(({ isSubquery }) => isSubquery);
 }
 
-/** Returns for how long a window has a result of a rule. Without one, the rule is inlined. */
-function lagThrough(history: Window | undefined, { intervalMs }: RuleReads): number {
-  if (history === undefined) return 0;
-  // A window of days must not be without results for as long.
-  return intervalMs + Math.min(history.reachMs, isLong(history) ? UNSEALED_MS : Infinity);
+/** Extends a way by a window that has the results of a rule. Without one, the rule is inlined. */
+function wayThrough(way: Way, history: Window | undefined, { intervalMs }: RuleReads): Way {
+  if (history === undefined) return way;
+  return {
+    reachMs: way.reachMs + intervalMs + history.reachMs,
+    lagMs: way.lagMs + intervalMs + Math.min(history.reachMs, isLong(history) ? UNSEALED_MS : Infinity),
+    intervalsMs: way.intervalsMs + intervalMs,
+  };
 }

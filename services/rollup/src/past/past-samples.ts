@@ -13,6 +13,10 @@ import type { LogAccess } from '../settings.ts';
 /** By stage, the time since which the log has all its samples (Unix ms), or −∞ if it has lost none. */
 export type LogStarts = Readonly<Record<string, number>>;
 
+export function hasLostNothing(starts: LogStarts): boolean {
+  return Object.values(starts).every((startMs) => startMs === -Infinity);
+}
+
 /** @param hasOwnStart whether a log that has lost nothing begins with its first record, as it does beside a store */
 export async function readLogStarts({ log, settings, signal }: LogAccess, hasOwnStart = false): Promise<LogStarts> {
   const startOf = async (topic: string): Promise<number> => {

@@ -20,7 +20,7 @@ import { Beginnings, readsIn, windowsBehind } from './beginnings.ts';
 import { Filling } from './filling.ts';
 import { FirstStart } from './first-start.ts';
 import type { FillerOptions } from './log-parts.ts';
-import { type LogStarts, readLogStarts } from './past-samples.ts';
+import { hasLostNothing, type LogStarts, readLogStarts } from './past-samples.ts';
 import { PastSteps, type StepRecord } from './past-steps.ts';
 import { RecentFiller } from './recent-filler.ts';
 import { StoreWaits } from './store-waits.ts';
@@ -232,7 +232,8 @@ export class Past {
       if (first.isOver(timeMs)) return -Infinity;
       return isLogEnough ? first.alertsWaitUntil(window, tenant, timeMs) : first.awaitedUntil(window, tenant, timeMs);
     };
-    return new Wholeness({ ...facts, ...own, hasStore: this.#hasStore, firstWaitOf, timeMs });
+    const isLogWhole = hasLostNothing(this.#logStarts);
+    return new Wholeness({ ...facts, ...own, hasStore: this.#hasStore, isLogWhole, firstWaitOf, timeMs });
   }
 
   #repeat(step: () => Promise<void>): Promise<void> {

@@ -1,6 +1,6 @@
 import type { RecordAppender } from '@tandem/log';
 import { LOOKBACK_MS } from '@tandem/rules/groups';
-import { sealedUntil } from '@tandem/rules/parts';
+import { sealedUntil, UNSEALED_MS } from '@tandem/rules/parts';
 import type { Window } from '@tandem/rules/reads';
 import type { Logger } from '@tandem/runtime/telemetry';
 
@@ -30,8 +30,8 @@ export class StoreFiller {
   readonly failures: StoreFailures;
   readonly #options: StoreFillerOptions;
   readonly #windows: readonly Window[];
-  /** The tenants for which the store had nothing. */
-  readonly #notInStore = new Set<string>();
+  /** By tenant, when the store first and last had nothing, Unix ms. */
+  readonly #emptyMs = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
 
   constructor(options: StoreFillerOptions, windows: readonly Window[]) {
     this.#options = options;
@@ -67,9 +67,12 @@ export class StoreFiller {
   /** A failure leaves the other tenants alone. */
   async #fillTenant(tenant: string, store: Store): Promise<void> {
     const { log, parts, firstStart, logger, now, signal } = this.#options;
-    const windows = this.#notInStore.has(tenant) ? [] : this.#lacking(tenant);
+    // A metric may be as new as its rule, so an empty store is asked again after an hour, and then ever more rarely.
+    const { firstMs = now(), lastMs = -Infinity } = this.#emptyMs.get(tenant) ?? {};
+    const windows = now() - lastMs < Math.max(UNSEALED_MS, lastMs - firstMs) ? [] : this.#lacking(tenant);
     try {
-      if (windows.length > 0 && !(await store.fillSpans(tenant, windows, signal))) this.#notInStore.add(tenant);
+      if (windows.length > 0 && !(await store.fillSpans(tenant, windows, signal)))
+        this.#emptyMs.set(tenant, { firstMs, lastMs: now() });
     } catch (error) {
       signal.throwIfAborted();
       await this.failures.note(tenant, windows, error);

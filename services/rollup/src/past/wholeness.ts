@@ -28,12 +28,14 @@ export interface Facts {
   /** Without one, only what holds for all tenants counts. */
   readonly tenant?: string | undefined;
   /**
-   * Whether the window of an edited rule counts as whole once it has all that the log has, as it does for alerts. By
-   * default it waits for all its samples, like that of a new rule.
+   * Whether the window of an edited rule counts as whole once it has all that a Prometheus would, as it does for alerts.
+   * By default it waits until its series are as old as it is long, like that of a new rule.
    */
   readonly isLogEnough?: boolean;
   /** Whether a store is asked for what the log lacks of a long window. */
   readonly hasStore?: boolean;
+  /** Whether the log still has its first records, so that only a store can know of an earlier time. */
+  readonly isLogWhole?: boolean;
   /** Returns until when a window waits for the store at a first start, or −∞. */
   readonly firstWaitOf?: ((window: Window) => number) | undefined;
   /** What has had no tick yet begins at this time at the earliest. */
@@ -74,10 +76,15 @@ export class Wholeness {
     return [...read].some((reader) => windowsOf(reader).some((window) => lacksPast(window, reader)));
   }
 
-  /** Whether a window lacks samples that the log has. */
-  awaitsFill(window: Window, reader: RuleReads): boolean {
-    if (this.#facts.beginnings.isOfFirstStart(window)) return false;
-    return this.#wholeFrom(window, reader) > this.#facts.timeMs && !this.#hasAllOfLog(window);
+  /** Returns whether a window lacks samples that a Prometheus would have: those of the `log`, or `older` ones. */
+  lackOf(window: Window, reader: RuleReads): 'log' | 'older' | undefined {
+    const { beginnings, timeMs } = this.#facts;
+    if (beginnings.isOfFirstStart(window) || this.#wholeFrom(window, reader) <= timeMs) return undefined;
+    if (!this.#hasAllOfLog(window)) return 'log';
+    // A store fills the sent series of a name together with the recorded ones, whose window is waited for.
+    return window.leaf.isSent === true || this.#hasAllEver(window) || this.#hasAllOfItsRules(window)
+      ? undefined
+      : 'older';
   }
 
   /** Returns the time from which the service itself writes all samples into the parts of a window. */
@@ -173,9 +180,8 @@ export class Wholeness {
   #countsAsWholeFrom(window: Window, reader: RuleReads, judged: RuleReads): number {
     const { beginnings, isLogEnough = false } = this.#facts;
     if (beginnings.isOfFirstStart(window)) return isLogEnough ? -Infinity : this.#wholeFrom(window, reader);
-    // A store fills the sent series of a name together with the recorded ones, whose window is waited for.
-    const needsOnlyLog = window.leaf.isSent === true || (isLogEnough && this.#isEdited(window, reader, judged));
-    return needsOnlyLog && this.#hasAllOfLog(window) ? -Infinity : this.#wholeFrom(window, reader);
+    const mayBeYoung = window.leaf.isSent === true || (isLogEnough && this.#isEdited(window, reader, judged));
+    return mayBeYoung && this.lackOf(window, reader) === undefined ? -Infinity : this.#wholeFrom(window, reader);
   }
 
   #ofRule(rule: RuleReads, judged: Judged): Certainty {
@@ -217,6 +223,39 @@ export class Wholeness {
     const covered = this.coveredOf(window).filter(({ atMs }) => atMs <= timeMs);
     const gaps = gapsIn({ fromMs, toMs: this.writtenSince(window) }, covered);
     return gaps.fromMs >= gaps.toMs;
+  }
+
+  /** Whether a window that has all of the log is short only because the installation is that young. */
+  #hasAllEver({ sources }: Window): boolean {
+    const { isLogWhole = false, hasStore = false } = this.#facts;
+    const isComputed = (source: RuleReads): boolean => !source.isSubquery || this.computableSince(source) < Infinity;
+    return isLogWhole && !hasStore && sources.every(isComputed);
+  }
+
+  /** Whether a window has all results of the rules that write into it, so that it is short only because those are new. */
+  #hasAllOfItsRules(window: Window): boolean {
+    const { steps, timeMs } = this.#facts;
+    if (window.sources.length === 0) return false;
+    const fromMs = Math.max(this.#firstResultOf(window.sources) + LOOKBACK_MS, timeMs - window.reachMs);
+    const inMemoryMs = isLong(window) ? Math.max(fromMs, this.writtenSince(window)) : fromMs;
+    const hasSteps = (subquery: RuleReads): boolean =>
+      isLong(window)
+        ? this.computableSince(subquery) < Infinity || this.begunMs(subquery) <= inMemoryMs
+        : Math.min(this.begunMs(subquery), steps?.get(subquery.key) ?? Infinity) <= fromMs;
+    const gaps = gapsIn({ fromMs, toMs: inMemoryMs }, isLong(window) ? this.coveredOf(window) : []);
+    return gaps.fromMs >= gaps.toMs && window.sources.filter(({ isSubquery }) => isSubquery).every(hasSteps);
+  }
+
+  /** Returns when a Prometheus would have had the first result of some rules. Without any, those are sent series. */
+  #firstResultOf(sources: readonly RuleReads[]): number {
+    const firstOf = (rule: RuleReads): number =>
+      rule.isSubquery
+        ? Math.min(
+            this.begunMs(rule),
+            ...Array.from(rule.selectors.values(), (own) => this.#firstResultOf(own.sources)),
+          )
+        : this.begunMs(rule);
+    return sources.length === 0 ? -Infinity : Math.min(...sources.map(firstOf));
   }
 
   /** It is −∞ for a window that no evaluation has found incomplete. */

@@ -102,8 +102,9 @@ export class WindowFiller {
     );
     return index.coverage.flatMap((coverage) => {
       const { toMs, stage } = coverage;
-      const keepMs = stage === DELETED_STAGE ? longestMs + DELETION_MARGIN_MS : coverage.keepMs;
-      if (toMs !== null) return toMs + Math.max(keepMs, longestMs) < sealedMs ? [index.coverageRemoval(coverage)] : [];
+      const keepMs = stage === DELETED_STAGE ? DELETION_MARGIN_MS : coverage.keepMs;
+      // A rule that reads the results of another still asks since when that one's window has been whole.
+      if (toMs !== null) return toMs + keepMs + longestMs < sealedMs ? [index.coverageRemoval(coverage)] : [];
       if (current.has(coverage)) return [];
       return [index.coverageAddition({ ...coverage, toMs: sealedMs }), index.coverageRemoval(coverage)];
     });

@@ -79,7 +79,12 @@ export function storeOf(source: StoreSource, service: Service): Store {
         layout,
         groups: rules.configured.filter(({ group }) => isFor(group, task.tenant)),
       });
-      return { fill: (window) => recent.fill(window), close };
+      const finish = (): Promise<void> => {
+        const { warning: reason } = recent;
+        if (reason !== undefined) service.logger.warn({ tenant: task.tenant, reason }, 'left out series of the store');
+        return close();
+      };
+      return { fill: (window) => recent.fill(window), close: finish };
     } catch (error) {
       await close();
       throw error;

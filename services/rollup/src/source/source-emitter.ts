@@ -91,9 +91,7 @@ export class SourceEmitter {
       await commits.midway();
       await lead.waitFor(due);
     }
-    const isSending = (tenant: string, cluster: string): boolean =>
-      senders.byTenant.get(tenant)?.some(({ name }) => name.cluster === cluster) === true;
-    await longWindows.prepare(windows, { ...due, isSending });
+    await longWindows.prepare(windows, due);
     const dueMs = timeMs + group.group.queryOffsetMs;
     const isPrompt = dueMs >= startedAtMs && senders.isPrompt(due.senders, due.linked.groups, dueMs, nowMs);
     const step = {

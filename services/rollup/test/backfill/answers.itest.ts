@@ -36,6 +36,8 @@ function answerWith(answer: (timeMs: number, rangeMs: number) => Answer): void {
     const query = form.get('query') ?? '';
     const timeMs = Number(form.get('time') ?? form.get('end')) * 1000;
     if (query === 'vector(NaN)') return matrix([[timeMs / 1000, 'NaN']]);
+    // These pipelines have no stream, so a backfill also asks which series go on at present.
+    if (timeMs <= START_MS && timeMs > START_MS - 10 * MINUTE) return matrix([]);
     asked.push({ query, timeMs });
     return answer(timeMs, Number(/\[(\d+)ms\]/u.exec(query)?.[1]));
   };

@@ -26,7 +26,8 @@ function resultOf(job: string, tenant?: string): StoreSeries {
 function readerOf(tenant: string, recorded: readonly StoreSeries[], evaluated: readonly StoreSeries[]): SpanReader {
   return new SpanReader({
     store: { samples: () => Promise.resolve(recorded), evaluate: () => Promise.resolve(evaluated) },
-    places: { find: () => undefined, placeOf: () => ({ partition: 0, cluster: '' }) },
+    places: { find: () => undefined, clusterOf: () => '', has: () => true, candidatesFor: () => [] },
+    nowMs: MINUTE_MS,
     tenant,
     replicaLabel: '__replica__',
     dropLabels: [],

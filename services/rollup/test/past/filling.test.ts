@@ -141,14 +141,50 @@ describe('while the log is read for a new window', () => {
   });
 });
 
-test('a rule records from what there is, although retention has gone on while the log was read', async () => {
-  await runWith();
-  await log.restartWith(group('added', scrapes('count_over_time(up[30d])')));
-  await log.runUntil(81);
-  log.forget(12);
-  await log.fill();
-  await log.runUntil(82);
-  expect(log.stored('scrapes')).toEqual(['82: 71']);
+describe('a window that reaches further back than the log', () => {
+  async function add(...rules: readonly object[]): Promise<void> {
+    await runWith();
+    await log.restartWith(group('added', ...rules));
+    await log.runUntil(81);
+    log.forget(12);
+    await log.fill();
+    await log.runUntil(82);
+  }
+
+  test('has no results until it is full, and the rule says so', async () => {
+    await add(
+      scrapes('count_over_time(up[3h])'),
+      { record: 'recorded', expr: 'count_over_time(kept[3h])' },
+      { record: 'steps', expr: 'count_over_time(disk_ratio[3h:1m])' },
+      { record: 'least', expr: 'min_over_time(scrapes[2h])' },
+    );
+    expect(log.problemOf('scrapes')).toMatch(/reaches further back than the log/u);
+    await until(() => (log.reported('incompleteUntil')['steps'] ?? Infinity) < 230, {
+      what: 'the steps',
+      intervalMs: 5,
+    });
+    await log.runUntil(83);
+    await log.runUntil(195);
+    await log.runUntil(315);
+    const valuesOf = (name: string): readonly string[] => [
+      ...new Set(log.stored(name).map((sample) => sample.replace(/.*: /u, ''))),
+    ];
+    expect(['scrapes', 'recorded', 'steps', 'least'].map(valuesOf)).toEqual([['180'], ['180'], ['180'], ['180']]);
+    expect(log.stored('scrapes')[0]).toBe('192: 180');
+  });
+
+  test('has them at once if its series are as new as it is, as in Prometheus', async () => {
+    await add({ record: 'new', expr: 'up' }, scrapes('count_over_time(new[30d])'), {
+      record: 'steps',
+      expr: 'count_over_time(new[30d:1m]) > 0',
+    });
+    const hasBoth = async (): Promise<boolean> => {
+      await log.runUntil(log.minute + 1);
+      return log.stored('scrapes').length > 0 && log.stored('steps').length > 0;
+    };
+    await until(hasBoth, { what: 'their results', intervalMs: 30 });
+    expect(log.stored('scrapes').at(-1)).toBe(`${log.minute}: ${log.minute - EDITED_AT}`);
+  });
 });
 
 function secondOf(minute: number): number {

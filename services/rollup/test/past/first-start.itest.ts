@@ -1,11 +1,14 @@
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
+import { partitionOf } from '@tandem/log';
+import { clusterKey } from '@tandem/records';
 import { ScriptedServer, until } from '@tandem/testing';
 
-import { recentFrom } from '../backfill/run-backfill.ts';
-import { MINUTE, START_MS } from '../pipeline.ts';
+import { recentFrom, runBackfill } from '../backfill/run-backfill.ts';
+import { MINUTE, PARTITIONS, START_MS } from '../pipeline.ts';
 import { alertsOf, Scraped } from './new-rules.ts';
 
 const store = new ScriptedServer();
+const PAIR = 'team1';
 let log: Scraped;
 
 beforeAll(() => store.start());
@@ -19,8 +22,11 @@ const STORED: readonly Stored[] = [
   [{ __name__: 'up', cluster: 'a' }, () => 1],
   [{ __name__: 'backups_total', cluster: 'a', replica: 'one' }, (minute) => (minute < -20 ? 40 : 41)],
   [{ __name__: 'backups_total', cluster: 'a', replica: 'two' }, (minute) => (minute < -20 ? 40 : 41)],
-  [{ __name__: 'up', pod: 'gone' }, (minute) => (minute <= 0 ? 0 : undefined)],
+  [{ __name__: 'up', cluster: 'a', pod: 'gone' }, (minute) => (minute <= -4 ? 0 : undefined)],
+  // This cluster has not moved to Tandem.
   [{ __name__: 'backups_total', cluster: 'b' }, () => 7],
+  [{ __name__: 'backups_total', cluster: 'b', pod: 'gone' }, (minute) => (minute <= -20 ? 7 : undefined)],
+  [{ __name__: 'slow_bytes' }, (minute) => (minute <= -5 && minute % 5 === 0 ? 100 : undefined)],
 ];
 
 function answerWith(all: readonly Stored[]): void {
@@ -38,7 +44,9 @@ function answerWith(all: readonly Stored[]): void {
       }));
     const [start = 0, end = 0] = ['start', 'end'].map((name) => Number(form.get(name)));
     const steps = Array.from({ length: (end - start) / 60 + 1 }, (_, at) => [start + at * 60, '10']);
-    const result = query.includes('count_over_time') ? [{ metric: { cluster: 'a' }, values: steps }] : selected;
+    const result = query.includes('count_over_time')
+      ? ['a', 'b'].map((cluster) => ({ metric: { cluster }, values: steps }))
+      : selected;
     return { status: 200, body: JSON.stringify({ status: 'success', data: { resultType: 'matrix', result } }) };
   };
 }
@@ -78,30 +86,49 @@ test('ranges and offsets have each sample of the store once, also after restarts
   await log.runUntil(12);
   await log.restartWith(...groups);
   await log.runUntil(13);
-  expect(valuesOf('ups')).toMatchObject({ 3: 17, 4: 16, 5: 15, 9: 11, 10: 10, 13: 10 });
+  expect(valuesOf('ups')).toMatchObject({ 3: 13, 4: 12, 5: 11, 6: 10, 13: 10 });
   expect(new Set(Object.values(valuesOf('backups')))).toEqual(new Set([60]));
   expect(valuesOf('earlier')).toMatchObject({ 3: 40, 4: 40, 5: 41, 13: 41 });
   expect(log.fired).toEqual({});
 });
 
-test('a cluster that only the store has counts once it sends', async () => {
-  await start(1, recordsOf({ clusters: 'count(count_over_time(backups_total[1h]) > 50)' }));
-  await log.runUntil(3);
-  const labels = [
-    { name: '__name__', value: 'other' },
-    { name: 'cluster', value: 'b' },
-  ];
-  for (let partition = 0; partition < 3; partition++)
-    await log.write(partition, [{ labels, samples: [{ timestampMs: log.nowMs + 1, value: 1 }] }], 'anonymous', 'b');
+test.each([
+  ['1h', 1],
+  ['3h', 2],
+])('over %s, what goes on only in the store counts once it arrives, and only there', async (range, answers) => {
+  const group = recordsOf({
+    backups: `count(count_over_time(backups_total[${range}]))`,
+    bytes: `sum(max_over_time(slow_bytes[${range}]))`,
+    scrapes: `sum(count_over_time(slow_bytes[${range}]))`,
+  });
+  log = new Scraped(group);
+  log.storeFill = async () => (await runBackfill(log, store.url)).samples > 0;
+  log.openRecent = recentFrom(log, store.url);
+  answerWith(STORED);
+  // The URL of this pair names it, so the labels of its series do not tell their partition.
+  const send = (name: string): Promise<void> => {
+    const series = { labels: [{ name: '__name__', value: name }], samples: [{ timestampMs: log.nowMs, value: 100 }] };
+    return log.write(partitionOf(clusterKey('anonymous', PAIR), PARTITIONS), [series], 'anonymous', PAIR);
+  };
+  await log.startInstance();
+  await send('other');
+  await log.runUntil(2);
+  await log.untilAnswers(2 * answers);
   await log.runUntil(4);
-  expect(valuesOf('clusters')).toMatchObject({ 3: 1, 4: 2 });
+  expect([valuesOf('backups')[4], valuesOf('bytes')]).toEqual([1, {}]);
+  await send('slow_bytes');
+  await log.runUntil(5);
+  await log.restartWith(group);
+  await log.runUntil(6);
+  expect([valuesOf('backups')[6], valuesOf('bytes')]).toEqual([1, { 5: 100, 6: 100 }]);
+  expect(valuesOf('scrapes')[6]).toBe(range === '1h' ? 11 : 35);
 });
 
 test('subqueries and ranges of recorded series keep no result from before the fill', async () => {
   const group = recordsOf({
     ten: 'count_over_time(up[10m])',
-    lowest: 'sum(min_over_time(ten{cluster="a"}[30m]))',
-    steps: 'max(sum_over_time(count_over_time(up[10m])[20m:1m]))',
+    lowest: 'sum(min_over_time(ten{cluster="a",pod=""}[30m]))',
+    steps: 'sum(sum_over_time(count_over_time(up[10m])[20m:1m]) > 100)',
   });
   await start(3, group);
   await log.runUntil(5);

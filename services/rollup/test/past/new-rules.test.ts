@@ -204,24 +204,24 @@ describe('an edit of the rule that an alert reads does not hold the alert back',
   });
 });
 
-test('a rule whose window is widened gets what the log has, and then pages although it is not whole', async () => {
+test('a rule whose window is widened beyond the log pages only for what more samples could not undo', async () => {
   const over = (range: string, samples: number): object =>
     alertsOf({
       Few: `count_over_time(up[${range}]) < ${samples}`,
-      Fewer: `count_over_time(up[${range}]) < ${samples / 2}`,
+      Many: `count_over_time(up[${range}]) > 100`,
     });
-  await runFor(130, over('5m', 0));
+  await runFor(130, over('5m', 1));
   log.forget(20);
   await log.restartWith(over('6h', 200));
   await log.runUntil(131);
   const isFilled = (): boolean => log.reported('incompleteUntil')['Few'] === 380;
   await until(isFilled, { what: 'the fill' });
-  expect(log.reported('pendingUntil')).toEqual({});
+  expect(log.reported('pendingUntil')).toEqual({ Few: 380 });
   await log.runUntil(132);
-  expect(Object.keys(log.fired)).toEqual(['Few']);
+  expect(Object.keys(log.fired)).toEqual(['Many']);
 });
 
-test('an edited rule pages while a store is asked for its past, and resolves nothing for an hour', async () => {
+test('an edited rule resolves nothing for an hour while a store is asked for its past', async () => {
   await runFor(130, alertsOf({ Few: 'count_over_time(up[5m]) < 0', Ran: 'disk_ratio' }));
   log.forget(50);
   log.storeFill = () => Promise.resolve(false);
@@ -229,7 +229,7 @@ test('an edited rule pages while a store is asked for its past, and resolves not
   await log.runUntil(131);
   await until(() => log.reported('incompleteUntil')['Few'] === 410, { what: 'the fill from the log' });
   await log.runUntil(132);
-  expect(Object.keys(log.fired).sort()).toEqual(['Few', 'Ran']);
+  expect(Object.keys(log.fired)).toEqual(['Ran']);
   await log.runUntil(195);
   const alerts = snapshotsIn(log).flatMap(({ rules }) => rules.flatMap((rule) => rule.alerts.map(summaryOf)));
   expect(new Set(alerts.filter((alert) => alert.includes('resolved')))).toEqual(new Set(['Ran a resolved 2 2 191']));
