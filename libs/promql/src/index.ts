@@ -23,6 +23,7 @@ export {
   withLabels,
   WITHOUT_METADATA,
   WITHOUT_NAME,
+  WITHOUT_TYPE_AND_UNIT,
 } from './values/grouping.ts';
 export { SeriesSet } from './values/series-set.ts';
 export { compareValues, type Element, EvaluationError, joined, type LastRecorded, type Value } from './values/value.ts';

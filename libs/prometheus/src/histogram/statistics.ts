@@ -37,9 +37,9 @@ export function histogramFraction(lower: number, upper: number, histogram: Float
   return (below(upper) - below(lower)) / histogram.count;
 }
 
-/** A custom bucket that contains 0 is assumed to start at 0. */
+/** The first custom bucket is assumed to start at 0, if it ends above that. */
 function fromZero(bucket: Bucket): Bucket {
-  return bucket.lower <= 0 && bucket.upper >= 0 ? { ...bucket, lower: 0 } : bucket;
+  return bucket.lower === -Infinity && bucket.upper > 0 ? { ...bucket, lower: 0 } : bucket;
 }
 
 function middleOf({ lower, upper }: Bucket, isCustom: boolean): number {

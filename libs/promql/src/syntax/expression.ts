@@ -46,7 +46,7 @@ export interface Selector {
   readonly offsetMs?: number;
   /** The `@` modifier: Unix ms, `start()` or `end()`. */
   readonly at?: number | 'start' | 'end';
-  /** The experimental range modifiers. */
+  /** An `anchored` range begins with the last sample before it. A `smoothed` selector interpolates at its ends. */
   readonly edges?: 'anchored' | 'smoothed';
 }
 
@@ -103,6 +103,9 @@ export const BINARY_OPERATORS = [
   '%',
   '^',
   'atan2',
+  'bitand',
+  'bitor',
+  'bitxor',
   '==',
   '!=',
   '>',

@@ -21,7 +21,7 @@ import { type Token, Tokens } from './tokens.ts';
 const WHOLE: Span = { from: 0, to: 0 };
 
 /**
- * Parses and type-checks an expression like Prometheus 3.15 with all its feature flags. `experimentalFeatureOf` tells
+ * Parses and type-checks an expression like Prometheus 3.17 with all its feature flags. `experimentalFeatureOf` tells
  * which parts need one.
  */
 export function parseExpression(text: string): PromqlResult<Expression> {
@@ -199,9 +199,9 @@ function modify(
     if (body.at !== undefined) fail('@ <timestamp> may not be set multiple times', span);
     return { ...body, at: readAt(tokens, span) };
   }
-  return body.kind === 'selector'
-    ? { ...body, edges: modifier }
-    : fail(`${modifier} modifier is not supported for subqueries`, span);
+  if (body.kind !== 'selector') return fail(`${modifier} modifier is not supported for subqueries`, span);
+  if ((body.edges ?? modifier) !== modifier) fail('anchored and smoothed modifiers cannot be used together', span);
+  return { ...body, edges: modifier };
 }
 
 function readAt(tokens: Tokens, span: Span): number | 'start' | 'end' {

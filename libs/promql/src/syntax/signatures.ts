@@ -19,7 +19,7 @@ const experimental = { experimental: true } as const;
 const named = (signature: FunctionSignature, names: string): readonly (readonly [string, FunctionSignature])[] =>
   names.split(' ').map((name) => [name, signature]);
 
-/** The functions of Prometheus 3.15 by name. */
+/** The functions of Prometheus 3.17 by name. */
 export const FUNCTIONS: ReadonlyMap<string, FunctionSignature> = new Map<string, FunctionSignature>([
   ...named(
     perSeries,
@@ -55,6 +55,7 @@ export const FUNCTIONS: ReadonlyMap<string, FunctionSignature> = new Map<string,
     'histogram_quantiles',
     { args: ['vector', 'string', 'scalar', 'scalar'], optional: 1, repeated: true, returns: 'vector', ...experimental },
   ],
+  ['integral', { args: ['matrix', 'scalar'], optional: 1, returns: 'vector', ...experimental }],
   ['start_timestamp', { ...perSeries, ...experimental }],
   ...named({ args: ['scalar', 'scalar'], returns: 'scalar', ...experimental }, 'max_of min_of'),
   ...named({ args: [], returns: 'scalar', ...experimental }, 'end range start step'),
@@ -80,6 +81,6 @@ export function experimentalFeatureOf(expression: Expression): string | undefine
   if (kind === 'call') return FUNCTIONS.get(expression.name)?.experimental ? `${expression.name}()` : undefined;
   if (kind === 'aggregation')
     return AGGREGATIONS.get(expression.operator)?.experimental ? `${expression.operator}()` : undefined;
-  const modifier = kind === 'selector' ? expression.edges : kind === 'binary' ? expression.matching?.fill : undefined;
+  const modifier = kind === 'binary' ? expression.matching?.fill : undefined;
   return modifier && `the modifier "${modifier}"`;
 }

@@ -11,9 +11,9 @@ export interface Token extends Span {
 }
 
 const SPACE_AND_COMMENTS = /(?:[ \t\r\n]+|#[^\r\n]*)*/uy;
-const NAME = /[A-Za-z_:][\w:]*/uy;
+const NAME = /[\p{L}_:][\p{L}\w:.]*/uy;
 /** A colon divides a subquery's range from its step, and no label name has one. */
-const NAME_WITHOUT_COLON = /[A-Za-z_]\w*/uy;
+const NAME_WITHOUT_COLON = /[\p{L}_][\p{L}\w.]*/uy;
 const NUMBER = /(?:0x[\da-f_]+|(?:\d[\d_]*\.?|\.\d)[\d_]*(?:e[+-]?[\d_]+)?)(?![\w.])/iuy;
 const DURATION = /\.?\d[\w.]*/uy;
 const SYMBOL = /[=!]~|[=!<>]=|[<>]\/|[-+*/%^<>=@,:(){}[\]]/uy;
@@ -152,7 +152,7 @@ function describe({ kind, text }: Token, isInBraces: boolean): string {
   if (kind === 'symbol') return /^[(){}[\],:=]$/u.test(text) ? `"${text}"` : `<op:${text}>`;
   if (kind !== 'word') return `${kind} ${JSON.stringify(text)}`;
   if (isInBraces) return `identifier "${text}"`;
-  if (/^(?:and|or|unless|atan2)$/iu.test(text)) return `<op:${text}>`;
+  if (/^(?:and|or|unless|atan2|bitand|bitor|bitxor)$/iu.test(text)) return `<op:${text}>`;
   return /^(?:offset|by|without|on|ignoring|group_left|group_right|bool)$/iu.test(text)
     ? `<${text}>`
     : `identifier "${text}"`;

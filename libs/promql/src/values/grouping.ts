@@ -14,12 +14,13 @@ export const WITHOUT_NAME: LabelFilter = { mode: 'without', labels: [METRIC_NAME
 
 /** The labels in which a sender may state a metric's type and unit. */
 export const TYPE_AND_UNIT: readonly string[] = ['__type__', '__unit__'];
+export const WITHOUT_TYPE_AND_UNIT: LabelFilter = { mode: 'without', labels: TYPE_AND_UNIT };
 /** Keeps the labels that remain when a function or arithmetic makes the values those of another metric. */
 export const WITHOUT_METADATA: LabelFilter = { mode: 'without', labels: [METRIC_NAME, ...TYPE_AND_UNIT] };
 
-/** Returns the labels that identify an aggregation's groups. `without` also drops the metric name. */
+/** Returns the labels that identify an aggregation's groups. `without` also drops the metric's name, type and unit. */
 export function groupingFilter(grouping: Grouping): LabelFilter {
-  return grouping.mode === 'by' ? grouping : intersect(grouping, WITHOUT_NAME);
+  return grouping.mode === 'by' ? grouping : intersect(grouping, WITHOUT_METADATA);
 }
 
 /** Applies a filter and preserves the order of the labels. */

@@ -55,7 +55,10 @@ export function quantileOf(phi: number, ascending: ArrayLike<number>): number {
   const lower = Math.floor(rank);
   const upper = Math.min(length - 1, lower + 1);
   const weight = rank - lower;
-  return (ascending[lower] ?? NaN) * (1 - weight) + (ascending[upper] ?? NaN) * weight;
+  const below = ascending[lower] ?? NaN;
+  const above = ascending[upper] ?? NaN;
+  // An infinite neighbour times a weight of 0 would be NaN.
+  return weight === 0 || Object.is(below, above) ? below : below * (1 - weight) + above * weight;
 }
 
 /** Sorts ascending with NaN first, as Prometheus does. */

@@ -64,6 +64,9 @@ const ARITHMETIC = new Map<BinaryOperator, (left: number, right: number) => numb
   ['%', (left, right) => left % right],
   ['^', power],
   ['atan2', Math.atan2],
+  ['bitand', bitwise((left, right) => left & right)],
+  ['bitor', bitwise((left, right) => left | right)],
+  ['bitxor', bitwise((left, right) => left ^ right)],
 ]);
 
 const COMPARISONS = new Map<BinaryOperator, (left: number, right: number) => boolean>([
@@ -74,6 +77,12 @@ const COMPARISONS = new Map<BinaryOperator, (left: number, right: number) => boo
   ['>=', (left, right) => left >= right],
   ['<=', (left, right) => left <= right],
 ]);
+
+/** The result is NaN unless both operands are integers from 0 to 2^53 − 1. */
+function bitwise(apply: (left: bigint, right: bigint) => bigint): (left: number, right: number) => number {
+  const hasBits = (value: number): boolean => Number.isSafeInteger(value) && value >= 0;
+  return (left, right) => (hasBits(left) && hasBits(right) ? Number(apply(BigInt(left), BigInt(right))) : NaN);
+}
 
 /** In Go, unlike JavaScript, 1 to any power is 1, and so is −1 to an infinite power. */
 function power(base: number, exponent: number): number {

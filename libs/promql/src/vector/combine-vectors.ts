@@ -11,7 +11,7 @@ interface Combination {
   readonly bool: boolean;
   /** Elements match if they agree on these labels. */
   readonly by: LabelFilter;
-  /** The `on` or `ignoring` clause. Unlike `by`, it ignores the metric name only if it says so. */
+  /** The `on` or `ignoring` clause. Unlike `by`, it ignores the metric's name, type and unit only if it says so. */
   readonly written: LabelFilter;
   readonly group?: Matching['group'];
 }

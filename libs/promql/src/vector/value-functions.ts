@@ -48,14 +48,14 @@ const MATH_FUNCTIONS: ReadonlyMap<string, (value: number) => number> = new Map<s
   ['ceil', Math.ceil],
   ['cos', Math.cos],
   ['cosh', Math.cosh],
-  ['deg', (value) => (value * 180) / PI],
+  ['deg', (value) => value * (180 / PI)],
   ['exp', Math.exp],
   ['floor', Math.floor],
   ['ln', Math.log],
   // Go computes this from the natural logarithm, and `floor(log10(1e15))` shows the difference.
   ['log10', (value) => Math.log(value) * Math.LOG10E],
   ['log2', Math.log2],
-  ['rad', (value) => (value * PI) / 180],
+  ['rad', (value) => value * (PI / 180)],
   ['sgn', (value) => (value > 0 ? 1 : value < 0 ? -1 : value)],
   ['sin', Math.sin],
   ['sinh', Math.sinh],
@@ -79,7 +79,7 @@ export const DATE_FUNCTIONS: ReadonlyMap<string, (seconds: number) => number> = 
     name,
     (seconds) => {
       // Go on x86 turns NaN and numbers beyond 64 bits into a time that shows as 2^63 seconds.
-      const whole = Math.abs(seconds) < 2 ** 63 ? Math.trunc(seconds) : 2 ** 63;
+      const whole = Math.abs(seconds) < 2 ** 63 ? Math.floor(seconds) : 2 ** 63;
       const inCycle = whole % CALENDAR_CYCLE_S;
       const years = name === 'year' ? 400 * Math.round((whole - inCycle) / CALENDAR_CYCLE_S) : 0;
       return partOf(new Date(inCycle * 1000)) + years;

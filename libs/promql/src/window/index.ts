@@ -1,8 +1,9 @@
+export { ANCHORED_FUNCTIONS } from './anchored-functions.ts';
 export { BLOCK_BYTES, samplesPerBlock } from './block-pool.ts';
 export type { HistogramPoint, HistogramSum, HistogramSummary } from './histogram-summary.ts';
 export { LATE_PARAMETERS } from './late-parameters.ts';
 export { ProvisionalSamples, type ProvisionalTick } from './provisional-samples.ts';
-export { needsEverySample, rangeFunctionOf } from './range-functions.ts';
+export { needsEverySample, type RangeEvaluator, rangeFunctionOf } from './range-functions.ts';
 export { type SampleSource, SampleStore } from './sample-store.ts';
 export {
   clearWindow,

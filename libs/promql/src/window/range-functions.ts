@@ -61,7 +61,7 @@ function sampleFunctionOf(name: string): RangeEvaluator | undefined {
   };
 }
 
-function countSteps(points: readonly Point[], predicate: (previous: Value, value: Value) => boolean): number {
+export function countSteps(points: readonly Point[], predicate: (previous: Value, value: Value) => boolean): number {
   return points.filter(({ value }, index) => {
     const previous = points[index - 1]?.value;
     return previous !== undefined && predicate(previous, value);

@@ -5,7 +5,7 @@ import { filesMatching, ruleFilesAt } from '@tandem/admin/glob';
 import { readOnce } from '@tandem/admin/last-good';
 import { type ReadAggregation, readStreamAggregation } from '@tandem/aggregates/stream';
 import { oddCharacters } from '@tandem/go/yaml';
-import { prometheusOffsetOf, readRuleFile } from '@tandem/rules/files';
+import { prometheusOffsetOf, readRuleFile, type RuleDefaults } from '@tandem/rules/files';
 import { isOnlyLabel, rolesOf } from '@tandem/prometheus/series';
 import { type ClusterLabels, groupNameOf, type PlannedGroup, rulesIdOf } from '@tandem/rules/groups';
 import type { RuleGroup } from '@tandem/rules/planning';
@@ -34,16 +34,16 @@ type FileOutcome<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly problems: ReadAggregation['refusals'] };
 
+export function ruleDefaultsOf(config: RuleConfig): RuleDefaults {
+  const { evaluation_interval: intervalMs, query_offset: queryOffsetMs, unsupported } = config.rollup;
+  return { intervalMs, queryOffsetMs, withAlerting: isAlerting(config), keepsUnparsed: unsupported === 'skip' };
+}
+
 /** Reads `rollup.rule_files`. @throws {CommandExit} 2, listing every problem */
 export function readRuleGroups(config: RuleConfig, logger: Pick<Logger, 'warn'>): readonly RuleGroup[] {
   const { rollup, dedup, seen, storedNames } = config;
-  const defaults = {
-    intervalMs: rollup.evaluation_interval,
-    queryOffsetMs: rollup.query_offset,
-    withAlerting: isAlerting(config),
-  };
   const groups = readAll('rule_files', rollup.rule_files, { seen, logger }, (text, file) => {
-    const outcome = readRuleFile(text, file, defaults);
+    const outcome = readRuleFile(text, file, ruleDefaultsOf(config));
     if (outcome.ok) logWarnings(file, outcome.warnings, logger);
     return outcome.ok ? { ok: true, value: outcome.groups } : outcome;
   }).flat();

@@ -7,11 +7,10 @@ import { type Plan, planGroups, type PlanOptions, type RuleGroup, type RuleNode 
 import { rulesReadBy } from '@tandem/rules/reads';
 import { formatDuration } from '@tandem/runtime/config';
 
-import { isAlerting } from '../config/alerting.ts';
 import type { RuleConfig } from '../config/rule-config.ts';
 import type { TenantLimits } from '../config/set-keys.ts';
 import { withStoredName } from '../config/stored-names.ts';
-import { perClusterSettings } from '../files/rule-files.ts';
+import { perClusterSettings, ruleDefaultsOf } from '../files/rule-files.ts';
 import { KUBERNETES, type Offer, setNameOf } from '../sets/rule-set.ts';
 
 export type SetText = Omit<Offer, 'problem'> & Partial<Pick<RuleSet, 'storedNames'>>;
@@ -19,8 +18,7 @@ export type SetText = Omit<Offer, 'problem'> & Partial<Pick<RuleSet, 'storedName
 /** Reads the groups of a set. They do not have its tenant yet. */
 export function readSet(set: SetText, config: RuleConfig): Outcome<readonly RuleGroup[]> {
   const { rollup, dedup } = config;
-  const defaults = { intervalMs: rollup.evaluation_interval, queryOffsetMs: rollup.query_offset };
-  const outcome = readRuleFile(set.text ?? '', set.name, { ...defaults, withAlerting: isAlerting(config) });
+  const outcome = readRuleFile(set.text ?? '', set.name, ruleDefaultsOf(config));
   if (!outcome.ok) {
     // Nobody has seen the text into which a resource is turned.
     const hasLines = !set.name.startsWith(setNameOf(set.tenant, `${KUBERNETES}/`));

@@ -1,7 +1,6 @@
 import { type Value, wellFormed } from '@tandem/go/template';
 import type { Label } from '@tandem/prometheus/series';
-import { type Element, EvaluationError, labelsKey, sortedByName, withLabels } from '@tandem/promql';
-import { METRIC_NAME } from '@tandem/promql/syntax';
+import { type Element, EvaluationError, labelsKey, sortedByName, withLabels, WITHOUT_METADATA } from '@tandem/promql';
 
 import { ALERT_NAME, type Alerting } from '../plan/alerting.ts';
 import type { RuleCluster } from '../plan/program.ts';
@@ -56,7 +55,7 @@ export function expandResults(
       `${MAX_ALERTS - roomForAlerts + elements.length} alerts are more than the ${MAX_ALERTS} that a rule may have`,
     );
   const results = new Map<string, Result>();
-  const replaced = new Set([METRIC_NAME, ALERT_NAME, ...ruleLabels.map(({ name }) => name)]);
+  const replaced = new Set([...WITHOUT_METADATA.labels, ALERT_NAME, ...ruleLabels.map(({ name }) => name)]);
   let problem: string | undefined;
   let characters = 0;
   for (const found of elements) {

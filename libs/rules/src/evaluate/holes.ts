@@ -4,7 +4,7 @@ import { labelValue } from '@tandem/promql';
 import type { TimeRange } from '@tandem/promql/window';
 
 import type { Leaf } from '../plan/program.ts';
-import { isSubqueryMetric } from '../plan/subqueries.ts';
+import { isSubqueryMetric } from '../plan/rule.ts';
 import type { FailedStep } from './failed-steps.ts';
 import type { Shortages } from './shortages.ts';
 

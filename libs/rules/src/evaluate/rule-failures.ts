@@ -6,9 +6,8 @@ import { entryOf } from '@tandem/runtime/maps';
 import { CLUSTER } from '../plan/per-cluster.ts';
 import type { PlannedGroup, PlannedRule } from '../plan/planned-group.ts';
 import type { Leaf } from '../plan/program.ts';
-import { isAlerting } from '../plan/rule.ts';
+import { isAlerting, isSubqueryMetric } from '../plan/rule.ts';
 import { type RuleReads, windowsOf } from '../plan/rule-reads.ts';
-import { isSubqueryMetric } from '../plan/subqueries.ts';
 import { LONGEST_WAIT_MS, type Shortage, type Shortages, waitAfterGapOf } from './shortages.ts';
 
 const PROBLEM = '__tandem_problem__';

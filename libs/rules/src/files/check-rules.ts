@@ -3,6 +3,17 @@ import type { Decoding, Refuse } from '@tandem/go/yaml';
 import { templateProblem } from '../templates/template.ts';
 import type { GroupNode, RuleNode } from './schema.ts';
 
+const METRIC_TYPES = new Set([
+  'counter',
+  'gauge',
+  'histogram',
+  'gaugehistogram',
+  'summary',
+  'info',
+  'stateset',
+  'unknown',
+]);
+
 /**
  * Validates a group, excluding its rules, with Prometheus' messages.
  *
@@ -15,7 +26,7 @@ export function checkGroup({ name, labels }: GroupNode, seenNames: Set<string>, 
   checkLabels(labels, refuse);
 }
 
-/** Validates a rule, excluding its expression, with Prometheus' messages. */
+/** Validates a rule, excluding its expression and templates, with Prometheus' messages. */
 export function checkRule(rule: RuleNode, refuse: Refuse): void {
   if (rule.record !== '' && rule.alert !== '') refuse("only one of 'record' and 'alert' must be set");
   if (rule.record === '' && rule.alert === '') refuse("one of 'record' or 'alert' must be set");
@@ -23,7 +34,7 @@ export function checkRule(rule: RuleNode, refuse: Refuse): void {
   if (rule.record !== '') checkRecording(rule, refuse);
   checkLabels(rule.labels, refuse);
   if (rule.annotations.has('')) refuse('invalid annotation name: ', 'annotations');
-  if (rule.alert !== '') checkTemplates(rule, refuse);
+  if (rule.alert !== '' && rule.metadata !== undefined) refuse("invalid field 'metadata' in alerting rule", 'metadata');
 }
 
 /** Returns a function that reports problems at a decoded value's position. */
@@ -38,6 +49,8 @@ function checkRecording({ record, annotations, ...rule }: RuleNode, refuse: Refu
   for (const field of ['for', 'keep_firing_for'] as const) {
     if ((rule[field] ?? 0) !== 0) refuse(`invalid field '${field}' in recording rule`, field);
   }
+  const { type = '' } = rule.metadata ?? {};
+  if (type !== '' && !METRIC_TYPES.has(type)) refuse(`invalid metric type "${type}" in recording rule`, 'metadata');
   // Prometheus assumes that braces mean a selector was written in place of a name.
   if (/[{}]/u.test(record)) {
     refuse(`braces present in the recording rule name; should it be in expr?: ${record}`, 'record');
@@ -50,7 +63,7 @@ function checkLabels(labels: ReadonlyMap<string, string>, refuse: Refuse): void 
   }
 }
 
-function checkTemplates({ labels, annotations }: RuleNode, refuse: Refuse): void {
+export function checkTemplates({ labels, annotations }: RuleNode, refuse: Refuse): void {
   for (const [kind, key, templates] of [
     ['label', 'labels', labels],
     ['annotation', 'annotations', annotations],

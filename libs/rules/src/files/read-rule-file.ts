@@ -8,12 +8,12 @@ import {
   withOddCharacters,
   type YamlNode,
 } from '@tandem/go/yaml';
-import { labelsOf } from '@tandem/promql';
-import { formatProblem, parseExpression } from '@tandem/promql/syntax';
+import { labelsOf, TYPE_AND_UNIT } from '@tandem/promql';
+import { type Expression, formatProblem, parseExpression } from '@tandem/promql/syntax';
 
 import { alertingRuleOf } from '../alerts/alerting-rule.ts';
-import type { RecordingRule, RuleGroup } from '../plan/rule.ts';
-import { checkGroup, checkRule, refuserOf } from './check-rules.ts';
+import type { RecordingRule, Refusal, RuleGroup } from '../plan/rule.ts';
+import { checkGroup, checkRule, checkTemplates, refuserOf } from './check-rules.ts';
 import { checkOtherKeys } from './other-rulers.ts';
 import { type GroupNode, ruleFile, type RuleFileNode, type RuleNode } from './schema.ts';
 
@@ -23,6 +23,11 @@ export interface RuleDefaults {
   readonly queryOffsetMs: number;
   /** Whether alerting rules are among the groups' rules. Otherwise they are passed over, and only counted. */
   readonly withAlerting?: boolean;
+  /**
+   * Whether a rule whose expression or templates cannot be parsed is left for the planner to refuse. It may be written
+   * for a newer Prometheus. Otherwise it is a problem of the file.
+   */
+  readonly keepsUnparsed?: boolean;
 }
 
 /** A file's groups with their rules, or all its problems in file order. */
@@ -35,7 +40,7 @@ export type RuleFileOutcome =
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /**
- * Reads a Prometheus 3.14 rule file or a PrometheusRule resource, and validates it as Prometheus does.
+ * Reads a Prometheus 3.17 rule file or a PrometheusRule resource, and validates it as Prometheus does.
  *
  * @param file the file name, which becomes part of each group's identity
  */
@@ -94,7 +99,7 @@ function readGroups(
       queryOffsetMs: node.query_offset ?? node.evaluation_delay ?? node.eval_delay ?? defaults.queryOffsetMs,
       limit: node.limit,
       ...(passedOver > 0 && { passedOver }),
-      rules: node.rules.flatMap((rule, index) => readRule(rule, node, index + 1, decoding, keys)),
+      rules: node.rules.flatMap((rule, index) => readRule(rule, node, index + 1, decoding, { ...defaults, keys })),
     };
   });
   const { problems } = decoding;
@@ -102,30 +107,44 @@ function readGroups(
   return { ok: true, groups, warnings: decoding.warnings };
 }
 
-/** @param keys those of the group's alerting rules so far. Without them, an alerting rule is only validated. */
+interface RuleOptions extends Pick<RuleDefaults, 'keepsUnparsed'> {
+  /** Those of the group's alerting rules so far. Without them, an alerting rule is only validated. */
+  readonly keys: Set<string> | undefined;
+}
+
+const PLACEHOLDER: Expression = { kind: 'number', span: { from: 0, to: 0 }, value: NaN };
+
 function readRule(
   node: RuleNode,
   group: GroupNode,
   number: number,
   decoding: Decoding,
-  keys: Set<string> | undefined,
+  { keys, keepsUnparsed = false }: RuleOptions,
 ): readonly RecordingRule[] {
-  const name = JSON.stringify(node.alert || node.record);
+  const { record, alert, expr: text, for: forMs = 0, keep_firing_for: keepFiringForMs = 0 } = node;
+  const name = JSON.stringify(alert || record);
   const refuse = refuserOf(node, decoding, `group ${JSON.stringify(group.name)}, rule ${number}, ${name}: `);
   checkRule(node, refuse);
-  if (node.expr === '') return [];
-  const parsed = parseExpression(node.expr);
-  if (!parsed.ok) {
-    refuse(`could not parse expression: ${formatProblem(node.expr, parsed.problem)}`, 'expr');
-    return [];
-  }
-  const { record, alert, expr: text, for: forMs = 0, keep_firing_for: keepFiringForMs = 0 } = node;
-  const labels = labelsOf(new Map([...group.labels, ...node.labels]));
-  const rule = { text, expression: parsed.value, labels, line: lineOf(node, decoding) };
-  if (record !== '') return [{ record, ...rule }];
+  let unparsed: Refusal | undefined;
+  const refuseUnparsed: typeof refuse = (reason, key) => {
+    if (keepsUnparsed) unparsed ??= { reason, span: PLACEHOLDER.span };
+    else refuse(reason, key);
+  };
+  if (alert !== '') checkTemplates(node, refuseUnparsed);
+  if (text === '') return [];
+  const parsed = parseExpression(text);
+  if (!parsed.ok) refuseUnparsed(`could not parse expression: ${formatProblem(text, parsed.problem)}`, 'expr');
   // A file with a problem yields no rules, and its templates may not parse.
-  if (keys === undefined || decoding.problems.length > 0) return [];
-  return [alertingRuleOf({ ...rule, alert, forMs, keepFiringForMs, annotations: labelsOf(node.annotations) }, keys)];
+  if (decoding.problems.length > 0) return [];
+  const labels = labelsOf(new Map([...group.labels, ...node.labels])).filter(
+    ({ name }) => !TYPE_AND_UNIT.includes(name),
+  );
+  const rule = { text, expression: parsed.ok ? parsed.value : PLACEHOLDER, labels, line: lineOf(node, decoding) };
+  if (record !== '') return [{ record, ...rule, ...(unparsed && { unparsed }) }];
+  if (keys === undefined) return [];
+  const alerting = { ...rule, alert, forMs, keepFiringForMs, annotations: labelsOf(node.annotations) };
+  if (unparsed === undefined) return [alertingRuleOf(alerting, keys)];
+  return [{ ...alertingRuleOf({ ...alerting, labels: [], annotations: [] }, new Set()), unparsed }];
 }
 
 function lineOf(node: RuleNode, decoding: Decoding): number {

@@ -24,6 +24,8 @@ export const duration = parsed<number | undefined>({
   format: (ms) => formatPrometheusDuration(ms ?? 0),
 });
 
+const metadataFields = { help: omitEmpty(text), type: omitEmpty(text), unit: omitEmpty(text) };
+
 const ruleFields = {
   record: omitEmpty(text),
   alert: omitEmpty(text),
@@ -32,6 +34,8 @@ const ruleFields = {
   keep_firing_for: omitEmpty(duration),
   labels: omitEmpty(textMap),
   annotations: omitEmpty(textMap),
+  // Prometheus uses it only behind feature flags.
+  metadata: omitEmpty(optional(struct({ name: 'the metadata of a rule', fields: metadataFields }))),
   ...OTHER_FIELDS.rule,
 };
 
@@ -57,7 +61,7 @@ const fileFields = {
   ...OTHER_FIELDS.file,
 };
 
-/** The schema of a Prometheus 3.14 rule file. */
+/** The schema of a Prometheus 3.17 rule file. */
 export const ruleFile = struct({ name: 'a rule file', fields: fileFields });
 
 export type RuleFileNode = StructOf<typeof fileFields>;

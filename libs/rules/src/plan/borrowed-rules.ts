@@ -13,7 +13,7 @@ export function withStepsOfBorrowed(rule: RecordingRule, borrowed: readonly Rule
 }
 
 function asSubquery(selector: Selector, borrowed: readonly RuleGroup[]): Expression {
-  const { span, matchers, rangeMs, offsetMs = 0 } = selector;
+  const { span, matchers, rangeMs, offsetMs = 0, edges } = selector;
   if ((rangeMs === undefined && offsetMs === 0) || metricOf(selector) === undefined) return selector;
   const groups = borrowed.filter(({ rules }) => rules.some((rule) => mayRecord(rule, matchers)));
   if (groups.length === 0) return selector;
@@ -24,6 +24,7 @@ function asSubquery(selector: Selector, borrowed: readonly RuleGroup[]): Express
     stepMs,
     offsetMs,
     rangeMs: rangeMs ?? stepMs,
+    ...(edges && rangeMs !== undefined && { edges }),
     body: { kind: 'selector', span, matchers },
     matchers: matchers.filter(({ name }) => name !== METRIC_NAME),
   };

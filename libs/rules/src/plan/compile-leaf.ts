@@ -8,11 +8,11 @@ import { ALERT_NAME } from './alerting.ts';
 import { ASSUMED_SCRAPE_INTERVAL_MS, longWindowOf } from './long-window.ts';
 import { forEachCluster, PRESENCE } from './per-cluster.ts';
 import type { Leaf, VectorProgram } from './program.ts';
-import { collectSelectors, metricsOf } from './rule.ts';
+import { collectSelectors, isSubqueryMetric, metricsOf } from './rule.ts';
 import type { Reading } from './rule-graph.ts';
 import { refuse, type Scope } from './scope.ts';
 import { compileSeriesProgram, type SeriesProgram } from './series-program.ts';
-import { isSubqueryMetric, restoreName } from './subqueries.ts';
+import { restoreName } from './subqueries.ts';
 import { forTenant } from './tenant-leaves.ts';
 
 /** Compiles an expression that is a leaf. Returns `undefined` if it must be taken apart first. */

@@ -46,6 +46,8 @@ export function compileRules(
       partitionBy: widestPartitioning(node, common.graph),
     };
     try {
+      const { unparsed } = node.written;
+      if (unparsed !== undefined) refuse(unparsed.reason, unparsed);
       refuseSyntax(node.written.expression);
       refuseClusterLabel(node);
       const problem = problemOf(node);

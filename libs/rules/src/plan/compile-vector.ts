@@ -9,6 +9,7 @@ import {
   NO_LABELS,
   sortedByName,
   type Value,
+  WITHOUT_METADATA,
   WITHOUT_NAME,
 } from '@tandem/promql';
 import {
@@ -16,7 +17,6 @@ import {
   type BinaryOperation,
   type Call,
   type Expression,
-  METRIC_NAME,
   metricOf,
   typeOf,
 } from '@tandem/promql/syntax';
@@ -42,9 +42,9 @@ import { NARROW, narrowed } from './alerting.ts';
 import { compileLeaf } from './compile-leaf.ts';
 import { inlineRules } from './inline-rules.ts';
 import type { Inputs, VectorProgram } from './program.ts';
+import { isSubqueryMetric } from './rule.ts';
 import { LEAVE_TO_PROMETHEUS, refuse, type Scope } from './scope.ts';
 import { compileConstant } from './series-program.ts';
-import { isSubqueryMetric } from './subqueries.ts';
 
 const BARE_RANGE = 'a range must be the argument of a range function, such as last_over_time()';
 
@@ -76,20 +76,25 @@ function compileAggregation({ operator, grouping, parameter, body }: Aggregation
   const groups = groupingFilter(grouping);
   if (parameter?.kind === 'string') {
     // `count_values` sets a label that its input does not have.
-    const partitionBy = intersect(groups, except(scope.partitionBy, [parameter.value]));
+    const partitionBy = intersect(spreadOf(grouping), except(scope.partitionBy, [parameter.value]));
     const counted = compileVector(body, { ...scope, partitionBy });
     return (inputs) => countValues(counted(inputs), parameter.value, groups);
   }
   const isOnPrimary = parameter !== undefined && compileConstant(parameter) === undefined;
   const elements = compileVector(body, {
     ...scope,
-    partitionBy: isOnPrimary ? NO_LABELS : intersect(groups, scope.partitionBy),
+    partitionBy: isOnPrimary ? NO_LABELS : intersect(spreadOf(grouping), scope.partitionBy),
   });
   const number = parameter === undefined ? () => 0 : compileScalar(parameter, scope);
   return (inputs) =>
     isOnPrimary && !inputs.isPrimary
       ? []
       : aggregate(elements(inputs), { operator, by: groups, parameter: number(inputs) });
+}
+
+/** Returns what a grouping allows a partitioning. That is part of the ids of leaves, and never counts type and unit. */
+function spreadOf(grouping: LabelFilter): LabelFilter {
+  return grouping.mode === 'by' ? grouping : intersect(grouping, WITHOUT_NAME);
 }
 
 /** Functions that do more than map each value. */
@@ -195,13 +200,11 @@ function compileBinary(expression: BinaryOperation, scope: Scope): VectorProgram
   const rightType = typeOf(right);
   if (leftType === 'scalar' || rightType === 'scalar') return compileWithScalar(expression, scope);
   const { mode, labels } = matching;
-  const matched: LabelFilter =
-    mode === 'on' ? { mode: 'by', labels } : intersect({ mode: 'without', labels }, WITHOUT_NAME);
-  const partitionBy = except(intersect(matched, scope.partitionBy), matching.group?.include ?? []);
+  const written: LabelFilter = { mode: mode === 'on' ? 'by' : 'without', labels };
+  const partitionBy = except(intersect(spreadOf(written), scope.partitionBy), matching.group?.include ?? []);
   const lefts = compileVector(left, { ...scope, partitionBy });
   const rights = compileVector(right, { ...scope, partitionBy });
-  const written: LabelFilter = { mode: mode === 'on' ? 'by' : 'without', labels };
-  const combination = { operator, bool, by: matched, written, group: matching.group };
+  const combination = { operator, bool, by: groupingFilter(written), written, group: matching.group };
   return (inputs) => combineVectors(lefts(inputs), rights(inputs), combination);
 }
 
@@ -323,7 +326,7 @@ function absentLabels(argument: Expression): readonly Label[] {
   const labels = new Map<string, string>();
   const seen = new Set<string>();
   for (const { name, type, value } of argument.matchers) {
-    if (name === METRIC_NAME) continue;
+    if (WITHOUT_METADATA.labels.includes(name)) continue;
     if (type === '=' && !seen.has(name)) labels.set(name, value);
     else labels.delete(name);
     if (type === '=') seen.add(name);

@@ -1,7 +1,15 @@
 // A replica that runs a rule too sends a copy of each result, with its external labels added (rollup's SPEC.md, "Sent and
 // recorded series").
 import type { Label } from '@tandem/prometheus/series';
-import { filterLabels, groupingFilter, intersect, type LabelFilter, labelValue, NO_LABELS, WITHOUT_NAME } from '@tandem/promql';
+import {
+  filterLabels,
+  groupingFilter,
+  intersect,
+  type LabelFilter,
+  labelValue,
+  NO_LABELS,
+  WITHOUT_NAME,
+} from '@tandem/promql';
 import { childrenOf, type Expression, METRIC_NAME } from '@tandem/promql/syntax';
 import { entryOf } from '@tandem/runtime/maps';
 

@@ -4,7 +4,7 @@ import type { Selector } from '@tandem/promql/syntax';
 import { UNSEALED_MS } from '../parts/spans.ts';
 import type { PlannedGroup, PlannedRule } from './planned-group.ts';
 import { isLong, type RuleReads, type SelectorReads } from './rule-reads.ts';
-import { LOOKBACK_MS } from './series-program.ts';
+import { LOOKBACK_MS, rangeReadBy } from './series-program.ts';
 
 /** After a loss, every series that still exists is taken to have a sample within this time. */
 export const RETURN_MS = 60_000;
@@ -99,11 +99,9 @@ function reachOf(rule: RuleReads, lost: LostTime): Reach {
   return reach;
 }
 
-function reachOfSelector(
-  { rangeMs, offsetMs = 0 }: Selector,
-  { windows, sources }: SelectorReads,
-  lost: LostTime,
-): Reach {
+function reachOfSelector(selector: Selector, { windows, sources }: SelectorReads, lost: LostTime): Reach {
+  const { offsetMs = 0 } = selector;
+  const rangeMs = rangeReadBy(selector);
   const ofSources = longest(sources.map((source) => reachOf(source, lost)));
   const ofWindows = windows.map((window) => {
     // A window of days must not be without results for as long.

@@ -1,4 +1,5 @@
 import { childrenOf, experimentalFeatureOf, type Expression, isTrim, typeOf } from '@tandem/promql/syntax';
+import { ANCHORED_FUNCTIONS } from '@tandem/promql/window';
 
 import { LEAVE_TO_PROMETHEUS, refuse } from './scope.ts';
 
@@ -19,6 +20,10 @@ function problemOf(expression: Expression): string | undefined {
   if (expression.kind === 'binary' && isTrim(expression.operator) && typeOf(expression) === 'scalar') {
     return `"${expression.operator}" trims histograms, not numbers: put a vector on its left`;
   }
+  if (expression.kind === 'call' && !ANCHORED_FUNCTIONS.has(expression.name) && expression.args.some(isAnchoredRange))
+    return `the modifier "anchored" works only with ${[...ANCHORED_FUNCTIONS.keys()].join(', ')}: remove it`;
+  if (expression.kind === 'selector' && expression.edges === 'smoothed')
+    return `the modifier "smoothed" looks ahead of the evaluation: use "anchored", or ${LEAVE_TO_PROMETHEUS}`;
   // The parser turns bytes that are not UTF-8 into U+FFFD.
   const [setter, label] = labelSetBy(expression);
   if (label?.kind === 'string' && (label.value === '' || label.value.includes('\uFFFD'))) {
@@ -33,6 +38,10 @@ function problemOf(expression: Expression): string | undefined {
   return rangeMs > 0 && stepMs > 0
     ? undefined
     : 'a duration must be greater than 0: note that step() and range() are 0 in a rule';
+}
+
+function isAnchoredRange(expression: Expression): boolean {
+  return expression.kind === 'selector' && expression.edges === 'anchored' && expression.rangeMs !== undefined;
 }
 
 function labelSetBy(expression: Expression): readonly [setter?: string, label?: Expression | undefined] {

@@ -2,14 +2,16 @@ import { metricOf, type Selector } from '@tandem/promql/syntax';
 import { entryOf } from '@tandem/runtime/maps';
 
 import { withStepsOfBorrowed } from './borrowed-rules.ts';
-import { collectSelectors, isAlerting, mayRecord, metricsOf, type RecordingRule, type RuleGroup } from './rule.ts';
 import {
-  expandSubqueries,
+  collectSelectors,
+  isAlerting,
   isSubqueryMetric,
-  shortestOffsetsOf,
-  type StepOptions,
-  type SubqueryRule,
-} from './subqueries.ts';
+  mayRecord,
+  metricsOf,
+  type RecordingRule,
+  type RuleGroup,
+} from './rule.ts';
+import { expandSubqueries, shortestOffsetsOf, type StepOptions, type SubqueryRule } from './subqueries.ts';
 
 /** A recording rule or the hidden rule of a subquery. */
 export interface RuleNode {

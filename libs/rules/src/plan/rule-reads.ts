@@ -7,7 +7,7 @@ import type { Expression, Selector } from '@tandem/promql/syntax';
 import type { Leaf, VectorProgram } from './program.ts';
 import { collectSelectors } from './rule.ts';
 import type { Reading, RuleGraph, RuleNode } from './rule-graph.ts';
-import { compileInstantSelector, LOOKBACK_MS } from './series-program.ts';
+import { compileInstantSelector, LOOKBACK_MS, rangeReadBy } from './series-program.ts';
 
 const KEY_LENGTH = 6;
 
@@ -120,7 +120,8 @@ function windowsOfSelector(
 }
 
 function windowOf(selector: Selector, stage: string, sources: readonly RuleReads[], maxWindowMs: number): Window {
-  const { rangeMs, offsetMs = 0 } = selector;
+  const { offsetMs = 0 } = selector;
+  const rangeMs = rangeReadBy(selector);
   const matchers = textsOfMatchers(selector.matchers);
   const long = { rangeMs: rangeMs ?? LOOKBACK_MS, offsetMs, isSummarised: false };
   // An instant selector of a recorded series needs no past: the rule's first evaluation writes what it reads.

@@ -1,6 +1,14 @@
 import { isStorable } from '@tandem/prometheus/histogram';
 import { compareText, type Label, sharedLabel } from '@tandem/prometheus/series';
-import { distinct, type Element, EvaluationError, labelValue, withLabels } from '@tandem/promql';
+import {
+  distinct,
+  type Element,
+  EvaluationError,
+  filterLabels,
+  labelValue,
+  withLabels,
+  WITHOUT_TYPE_AND_UNIT,
+} from '@tandem/promql';
 import {
   type Aggregation,
   type BinaryOperation,
@@ -13,6 +21,13 @@ import {
 
 import { ALERT_STATE, type Alerting, ALERTS, ALERTS_FOR_STATE, isTemplateQuery } from './alerting.ts';
 import type { ClusterLabels, RuleCluster } from './program.ts';
+
+/** The hidden rules of subqueries have such names. */
+export const SUBQUERY_PREFIX = '__subquery_';
+
+export function isSubqueryMetric(metric: string): boolean {
+  return metric.startsWith(SUBQUERY_PREFIX);
+}
 
 /** The name and labels that a rule gives its output. */
 export interface RecordedAs {
@@ -31,6 +46,8 @@ export interface RecordingRule extends RecordedAs {
   readonly expression: Expression;
   /** The 1-based line where the expression starts. */
   readonly line: number;
+  /** It is set if the rule cannot be parsed. Its expression is then only a placeholder. */
+  readonly unparsed?: Refusal;
 }
 
 export type { ClusterLabels };
@@ -99,7 +116,12 @@ export function recordElements(
 ): readonly Element[] {
   if (elements.length === 0) return elements;
   const set = labelsSetBy(rule, cluster);
-  const recorded = elements.map(({ labels, value }) => ({ labels: withLabels(labels, set), value }));
+  // A result is of a new metric. A step of a subquery is none.
+  const isNew = rule.record !== '' && !isSubqueryMetric(rule.record);
+  const recorded = elements.map(({ labels, value }) => ({
+    labels: withLabels(isNew ? filterLabels(labels, WITHOUT_TYPE_AND_UNIT) : labels, set),
+    value,
+  }));
   return distinct(recorded, 'vector contains metrics with the same labelset after applying rule labels');
 }
 

@@ -3,8 +3,10 @@ import type { Value } from '@tandem/promql';
 import { type BinaryOperation, type Call, type Expression, metricOf, type Selector } from '@tandem/promql/syntax';
 import { applyOperator, changesMetric, mapperOf, scalarOperationOf } from '@tandem/promql/vector';
 import {
+  ANCHORED_FUNCTIONS,
   LATE_PARAMETERS,
   needsEverySample,
+  type RangeEvaluator,
   rangeFunctionOf,
   type Samples,
   type SeriesWindow,
@@ -51,6 +53,11 @@ export interface LateSample {
 
 /** Prometheus' default lookback for instant selectors. */
 export const LOOKBACK_MS = 300_000;
+
+/** Returns the range of a selector in ms, with the time in which an anchored one looks for its first sample. */
+export function rangeReadBy({ rangeMs, edges }: Selector): number | undefined {
+  return rangeMs !== undefined && edges === 'anchored' ? rangeMs + LOOKBACK_MS : rangeMs;
+}
 
 /**
  * Compiles an expression that consists of one selector, per-series functions and constants. Returns `undefined` for
@@ -105,19 +112,29 @@ function compileTimestamp({ name, args: [body] }: Call): SeriesProgram | undefin
 
 function compileRangeFunction({ name, args }: Call): SeriesProgram | undefined {
   const selector = args.find((argument) => argument.kind === 'selector' && argument.rangeMs !== undefined);
+  if (selector?.kind !== 'selector') return undefined;
+  const isAnchored = selector.edges === 'anchored';
   // A call that lacks its parameter stands for the first half of the function.
-  const compute = (args.length === 1 ? LATE_PARAMETERS.get(name)?.prepare : undefined) ?? rangeFunctionOf(name);
-  if (selector?.kind !== 'selector' || compute === undefined) return undefined;
+  const firstHalf = args.length === 1 ? LATE_PARAMETERS.get(name)?.prepare : undefined;
+  const compute = isAnchored ? anchoredFunctionOf(name) : (firstHalf ?? rangeFunctionOf(name));
+  if (compute === undefined) return undefined;
   const other = args.find((argument) => argument !== selector);
   const parameter = other === undefined ? () => 0 : compileConstant(other);
   if (parameter === undefined) return undefined;
   return selectorProgram(selector, {
-    rangeMs: selector.rangeMs ?? 0,
+    rangeMs: rangeReadBy(selector) ?? 0,
     // These two return an original sample, so they keep the metric name.
     nameless: name !== 'last_over_time' && name !== 'first_over_time',
-    needsEverySample: needsEverySample(name),
+    needsEverySample: isAnchored || needsEverySample(name),
     evaluate: (window, range, timeMs) => compute(window, range, parameter(timeMs), timeMs),
   });
+}
+
+function anchoredFunctionOf(name: string): RangeEvaluator | undefined {
+  const compute = ANCHORED_FUNCTIONS.get(name);
+  return (
+    compute && ((window, { fromMs, toMs }, ...rest) => compute(window, { fromMs: fromMs + LOOKBACK_MS, toMs }, ...rest))
+  );
 }
 
 function compileValueFunction({ name, args }: Call): SeriesProgram | undefined {

@@ -3,9 +3,8 @@ import { fingerprintOf, type Label, toHex } from '@tandem/prometheus/series';
 import { renameLabel } from '@tandem/promql';
 import { type Expression, METRIC_NAME, type Selector, type Subquery } from '@tandem/promql/syntax';
 
-import type { GroupSettings, RecordingRule } from './rule.ts';
+import { type GroupSettings, type RecordingRule, SUBQUERY_PREFIX } from './rule.ts';
 
-const PREFIX = '__subquery_';
 /** This label keeps the metric name that a result of the body had. */
 const ORIGINAL_NAME = '__subquery_name__';
 
@@ -22,7 +21,7 @@ export interface ExpandedRule {
 }
 
 /** A subquery that stands for a selector. It keeps the matchers, from which `absent_over_time` takes its labels. */
-export interface SelectorAsSubquery extends Subquery, Partial<Pick<Selector, 'matchers'>> {}
+export interface SelectorAsSubquery extends Subquery, Partial<Pick<Selector, 'matchers' | 'edges'>> {}
 
 export interface StepOptions {
   /** The step of `[1h:]`, which in Prometheus is the global evaluation interval. */
@@ -53,7 +52,7 @@ export function expandSubqueries(
   const toSelector = ({ body, stepMs = defaultStepMs, matchers = [], ...window }: SelectorAsSubquery): Expression => {
     const text = rule.text.slice(body.span.from, body.span.to);
     // The name depends only on what is computed, so the steps outlast any other change to the rule.
-    const shared = PREFIX + toHex(fingerprintOf([{ name: `${stepMs}${reach}`, value: text }]));
+    const shared = SUBQUERY_PREFIX + toHex(fingerprintOf([{ name: `${stepMs}${reach}`, value: text }]));
     // The steps of a group that waits less may lack the late samples that this one waits for.
     const record = queryOffsetMs > (shortestOffsets?.get(shared) ?? Infinity) ? `${shared}_${queryOffsetMs}` : shared;
     const expression = expand(body);
@@ -79,10 +78,6 @@ export function mapChildren(node: Expression, map: (child: Expression) => Expres
     return { ...node, parameter: map(node.parameter), body: map(node.body) };
   }
   return 'body' in node ? { ...node, body: map(node.body) } : node;
-}
-
-export function isSubqueryMetric(metric: string): boolean {
-  return metric.startsWith(PREFIX);
 }
 
 /** Moves the metric name out of the way of the hidden rule's name. */

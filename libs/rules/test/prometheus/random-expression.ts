@@ -1,6 +1,6 @@
 const words = (text: string): readonly string[] => text.split(' ');
 
-const METRICS = words('requests_total errors_total temperature requests_total temperature typed_bytes latency');
+const METRICS = words('requests_total errors_total temperature requests_total temperature sent_bytes latency');
 const RANGE_FUNCTIONS = words(
   'rate increase irate delta idelta sum_over_time avg_over_time min_over_time max_over_time count_over_time ' +
     'first_over_time last_over_time present_over_time absent_over_time changes resets',

@@ -54,6 +54,8 @@ describe('the same samples give the same numbers as in Prometheus', () => {
       const theirs = await ask(expression, timeMs);
       // Tandem only detects collisions within a merge partition, so it may still return the other results.
       if (typeof theirs === 'string') continue;
+      // Until 3.16, Prometheus took the quantile of infinities to be NaN.
+      if (/^quantile .*vector\(Inf\)/u.test(expression)) continue;
       const group = planOf(ruleFileOf(expression));
       const [ours] = evaluate(group, fill(group, seriesBySeed[index % SEEDS] ?? []), timeMs);
       expect([expression, plain(ours, theirs)]).toEqual([expression, theirs]);
@@ -66,7 +68,10 @@ describe('the same samples give the same numbers as in Prometheus', () => {
 
   test('the parser knows every experimental function and operator too', async () => {
     const experimental = [...FUNCTIONS, ...AGGREGATIONS].filter(([, signature]) => signature.experimental === true);
-    expect(experimental.map(([name]) => name).sort()).toEqual(namesOf(await language(), false));
+    const since316 = ['integral'];
+    expect(experimental.map(([name]) => name).sort()).toEqual(
+      [...namesOf(await language(), false), ...since316].sort(),
+    );
   });
 });
 

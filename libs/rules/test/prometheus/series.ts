@@ -79,11 +79,7 @@ export function makeSeries(seed: number, endMs: number): readonly TestSeries[] {
         series.push({ labels: [...named('latency_bucket', target), { name: 'le', value: String(le) }], samples });
       }
       if (instance === 2) continue;
-      const type = [
-        { name: '__type__', value: 'counter' },
-        { name: '__unit__', value: 'bytes' },
-      ];
-      series.push({ labels: [...named('typed_bytes', target), ...type], samples: counter(random, endMs) });
+      series.push({ labels: named('sent_bytes', target), samples: counter(random, endMs) });
       // With the odd seeds, the instances of one job have layouts that do not add up.
       const isCustom = job === 'db' && (seed % 2 === 0 || instance === 0);
       const samples = buckets.map(({ timeMs, value }) => ({ timeMs, value: toHistogram(value, isCustom, instance) }));

@@ -13,9 +13,9 @@ import { compareAlerts, compareSamples, type Difference } from './expectations.t
 import { TestStore } from './test-store.ts';
 
 const DEFAULT_INTERVAL_MS = 60_000;
-/** These functions and operators rest on logarithms, powers or angles, whose last digits differ between runtimes. */
+/** These functions and operators rest on logarithms, powers or angles, whose last digits differ between programs. */
 const ROUNDED =
-  /\^|[<>]\/|\batan2\b|\b(?:a?(?:sin|cos|tan)h?|exp|ln|log2|log10|histogram_(?:quantile|fraction|std\w+))\s*\(/u;
+  /\^|[<>]\/|\batan2\b|\b(?:a?(?:sin|cos|tan)h?|deg|rad|exp|ln|log2|log10|histogram_(?:quantile|fraction|std\w+))\s*\(/u;
 
 export interface TestFailure extends Partial<Difference> {
   /** The line in the test file. */
