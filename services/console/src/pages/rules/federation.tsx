@@ -13,7 +13,8 @@ import { type Column, Table } from '../../ui/table.tsx';
 import { RelativeTime } from '../../ui/times.tsx';
 import { scrapeConfig } from './scrape-config.ts';
 
-const EVERYTHING = '{__name__=~".+"}';
+/** A preview is followed for an hour, so merely opening the page must not ask for every series. */
+const RECORDED = '{__name__=~".+:.+"}';
 
 const COLUMNS: readonly Column<FederationPreview['first'][number]>[] = [
   {
@@ -31,7 +32,7 @@ const COLUMNS: readonly Column<FederationPreview['first'][number]>[] = [
 
 export function Federation(): JSX.Element {
   const { query } = useAddress();
-  const match = query.has('match') ? query.getAll('match') : [EVERYTHING];
+  const match = query.has('match') ? query.getAll('match') : [RECORDED];
   const asked = { match, tenant: query.get('tenant') ?? undefined };
   const [draft, setDraft] = useState({ match: '', tenant: '' });
   const [answer, expect] = useLatest<FederationPreview>();
@@ -42,7 +43,7 @@ export function Federation(): JSX.Element {
   const submit = (event: Event): void => {
     event.preventDefault();
     const lines = draft.match.split('\n').filter((line) => line.trim() !== '');
-    const next = { match: lines.length === 0 ? [EVERYTHING] : lines, tenant: draft.tenant || undefined };
+    const next = { match: lines.length === 0 ? [RECORDED] : lines, tenant: draft.tenant || undefined };
     if (queryText(next) === queryText(asked)) expect(ask('federation', asked));
     else setQuery(next);
   };
