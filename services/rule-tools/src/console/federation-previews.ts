@@ -46,7 +46,7 @@ export class FederationPreviews {
         remoteAddress: request.remoteAddress,
         signal: request.signal,
         query: new URLSearchParams(query.getAll('match').map((selector): [string, string] => ['match[]', selector])),
-        headers: { ...headers, accept: 'text/plain' },
+        headers: { ...headers, accept: 'text/plain', 'accept-encoding': 'identity' },
         readBody: () => Promise.resolve({ outcome: 'read', bytes: Buffer.alloc(0) }),
       });
       if (response.status !== 200) throw new Refused(response.status, textOf(response));
