@@ -32,7 +32,7 @@ export const INTAKE_METRICS = {
   }),
   dropped: counter({
     name: 'tandem_alerts_dropped_alerts_total',
-    help: 'Alerts dropped, by reason: outbox-full (too many wait for the log), stale (it expired in a socket while the process was frozen), outvoted (it ends an acknowledged alert that another replica still fires), memory (the alerts of its name exceed the memory budget).',
+    help: 'Alerts dropped, by reason: outbox-full (too many wait for the log), stale (expired while the process was frozen), outvoted (ends an acknowledged alert that another replica fires), memory (too many alerts of its name).',
     labels: ['reason'],
   }),
   waiting: gauge({

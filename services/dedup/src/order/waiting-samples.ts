@@ -2,14 +2,21 @@ import { HOLE_INTERVALS, type SeriesTable } from '@tandem/prometheus/series';
 
 import { type Place, type Turn, turnsOf } from '../output/turns.ts';
 
-/** How a sample follows the last of its series. That is `unknown` if the series is new, has ended or is too young. */
+/**
+ * How a sample follows the last of its series. That is `unknown` if the series is new, has ended or is too young, or if
+ * it has irregular timestamps of its own, which take a long step now and then.
+ */
 export type Continuity = 'continues' | 'hole' | 'unknown';
 
+/** A step this near to a whole number of intervals is that of missed scrapes. */
+const JITTER_INTERVALS = 0.02;
+
 export function stepOf(table: SeriesTable, row: number, timestampMs: number): Continuity {
-  const intervalMs = row < 0 ? NaN : table.intervalMs(row);
-  if (Number.isNaN(intervalMs)) return 'unknown';
-  if (timestampMs - table.lastMs(row) <= HOLE_INTERVALS * intervalMs) return 'continues';
-  return table.hasEnded(row) ? 'unknown' : 'hole';
+  const intervals = row < 0 ? NaN : (timestampMs - table.lastMs(row)) / table.intervalMs(row);
+  if (Number.isNaN(intervals)) return 'unknown';
+  if (intervals <= HOLE_INTERVALS) return 'continues';
+  const isRegular = table.steadySteps(row) > 0 || Math.abs(intervals - Math.round(intervals)) <= JITTER_INTERVALS;
+  return isRegular && !table.hasEnded(row) ? 'hole' : 'unknown';
 }
 
 export interface WaitingSample extends Place {

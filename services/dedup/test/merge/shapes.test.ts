@@ -184,6 +184,13 @@ describe('series whose own timestamps take long steps', () => {
     const widestOf = (samples: readonly Stored[]): number => widestGap(named(samples, 'cpu_seconds_total'));
     expect(widestOf(stored)).toBeLessThanOrEqual(widestOf(sent.b) + 7.5);
   });
+
+  test('do not wait for an overtaken request after an outage of Tandem', async () => {
+    const loops = [...background(), kubelet(() => false)];
+    const { stored } = await play({ seconds: 360, loops, outage: [170, 192] }, 2, NO_HANDOVERS);
+    const later = named(stored, 'cpu_seconds_total').filter(({ at }) => at > 200);
+    expect(Math.max(...later.map(({ at, arrivedAt }) => arrivedAt - at))).toBeLessThan(25);
+  });
 });
 
 test.each([200, 203, 206, 209, 212, 215])(
