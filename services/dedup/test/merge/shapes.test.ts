@@ -205,3 +205,16 @@ test.each([200, 203, 206, 209, 212, 215])(
     expect(secondsBetween(190, 320).filter((at) => instant(top, at, 'afterwards').length !== 3)).toEqual([]);
   },
 );
+
+test('the top three lose no member while the elected replica is silent, although the standby has other ones', async () => {
+  const membersOf = (replica: string, at: number): readonly string[] => {
+    if (at < 180) return ['x', 'y', 'z'];
+    if (replica === 'a') return ['x', 'y', 'a'];
+    return at < 200 ? ['x', 'y', 'b'] : ['x', 'c', 'b'];
+  };
+  const shows: Loop['shows'] = (replica, at) => membersOf(replica, at).map((pod) => ['pod:queue:top3', { pod }, 1]);
+  const loops = [...background(), { every: 15, phases: { a: 7, b: 7 }, hasUp: false, shows }];
+  const { stored } = await play({ seconds: 330, loops, stops: { a: [196, Infinity] } }, 2);
+  const top = named(stored, 'pod:queue:top3');
+  expect(secondsBetween(190, 320).filter((at) => instant(top, at, 'live').length < 3)).toEqual([]);
+});

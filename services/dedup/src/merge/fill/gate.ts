@@ -50,8 +50,10 @@ export function pickSamples(
   }
   const alone: Scrapes = { target, succeeded, beginMs: Infinity };
   const picked = series.map((one) => pickOfSeries(one, rule, alone));
-  // Until an election, a new series would stand beside the one that it replaces, because nothing ends that.
-  if (target.isIncomplete && rule.reason !== 'election') return picked;
+  // Until an election, a new series would stand beside the one that it replaces, because nothing ends that. A silence
+  // then ends none either, or the target would have fewer series than on either replica.
+  if (target.isIncomplete && rule.reason !== 'election')
+    return rule.reason === 'silence' ? picked.map(beforeEnd) : picked;
   const beginMs = picked.reduce(
     (firstMs, [first]) => Math.min(firstMs, first?.timestampMs ?? Infinity),
     target.suppliedMs,
@@ -60,6 +62,11 @@ export function pickSamples(
   return series.map((one, at) =>
     one.last?.isStale === false ? (picked[at] ?? []) : pickOfSeries(one, rule, inCompany),
   );
+}
+
+function beforeEnd(samples: readonly OfferedSample[]): readonly OfferedSample[] {
+  const end = samples.findIndex(({ isStale }) => isStale);
+  return end < 0 ? samples : samples.slice(0, end);
 }
 
 function pickOfSeries(series: OfferedSeries, rule: Rule, scrapes: Scrapes): readonly OfferedSample[] {
