@@ -51,7 +51,7 @@ describe('a selector', () => {
     ['up{"down"}', '"__name__" has two different values'],
     ['up{a="1"}[5m]', 'unexpected "[", at column 10'],
     ['up offset 5m', 'unexpected <offset>, at column 4'],
-    ['my.metric', "unexpected character: '.', at column 3"],
+    ['my$metric', "unexpected character: '$', at column 3"],
   ])('rejects %j', (text, problem) => {
     expect(parseSelector(text)).toEqual({ ok: false, problem: expect.stringContaining(problem) as unknown });
   });

@@ -132,9 +132,11 @@ export class SeriesTable extends SeriesRows {
   /**
    * Counts the intervals between a series' newest samples, back to the last break in it. Returns 0 if those intervals
    * differ, which means that the series has no fixed scrape interval.
+   *
+   * @param sinceMs earlier samples do not count
    */
-  steadySteps(row: number): number {
-    const count = this.#readDistances(row, Infinity);
+  steadySteps(row: number, sinceMs = -Infinity): number {
+    const count = this.#readDistances(row, this.lastMs(row) - sinceMs);
     const shortestMs = DISTANCES[0] ?? NaN;
     return (DISTANCES[2] ?? NaN) - shortestMs <= SHORTEST_INTERVAL_MS + STEADY_SHARE * shortestMs ? count : 0;
   }

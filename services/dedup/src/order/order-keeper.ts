@@ -11,13 +11,10 @@ import { type ReplicaRecord, tableKeyOf } from '../replica-record.ts';
 import { OVERTAKEN_MS } from './catch-up.ts';
 import { CatchingSenders, replicaName, senderOf } from './catching-senders.ts';
 import { OrderGate } from './order-gate.ts';
-import { stepOf, type WaitingRecord, WaitingSamples } from './waiting-samples.ts';
+import { PACE_MS, stepOf, type WaitingRecord, WaitingSamples } from './waiting-samples.ts';
 
 /** Beyond this many waiting samples in a partition, the key with the most stops waiting. */
 const MAX_SAMPLES = 1 << 22;
-
-/** This much of a series shows an interval of up to a minute. Slower ones wait with the others of their request. */
-const PACE_MS = 130_000;
 
 /** The samples of a cluster that wait. */
 export interface ClusterWait {

@@ -8,6 +8,8 @@ import { type Place, type Turn, turnsOf } from '../output/turns.ts';
  */
 export type Continuity = 'continues' | 'hole' | 'unknown';
 
+/** This much of a series shows an interval of up to a minute. Slower ones wait with the others of their request. */
+export const PACE_MS = 130_000;
 /** A step this near to a whole number of intervals is that of missed scrapes. */
 const JITTER_INTERVALS = 0.02;
 
@@ -15,7 +17,10 @@ export function stepOf(table: SeriesTable, row: number, timestampMs: number): Co
   const intervals = row < 0 ? NaN : (timestampMs - table.lastMs(row)) / table.intervalMs(row);
   if (Number.isNaN(intervals)) return 'unknown';
   if (intervals <= HOLE_INTERVALS) return 'continues';
-  const isRegular = table.steadySteps(row) > 0 || Math.abs(intervals - Math.round(intervals)) <= JITTER_INTERVALS;
+  // A takeover may not know older samples, and has to decide the same.
+  const sinceMs = table.lastMs(row) - PACE_MS;
+  const isUneven = table.steadySteps(row, sinceMs) === 0 && !Number.isNaN(table.intervalMs(row, sinceMs));
+  const isRegular = !isUneven || Math.abs(intervals - Math.round(intervals)) <= JITTER_INTERVALS;
   return isRegular && !table.hasEnded(row) ? 'hole' : 'unknown';
 }
 
