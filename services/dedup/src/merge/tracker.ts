@@ -70,7 +70,7 @@ export class Tracker {
         filler?.hear(entry, new ListedRecord(entry, runs, position.nowMs), position);
         return undefined;
       });
-    return after(order.releaseStopped(position), () => after(filler?.beforeElected(runs, position), pass));
+    return after(order.releaseStopped(position), () => after(filler?.beforeElected(entry, runs, position), pass));
   }
 
   /** Processes a record of a standby. */

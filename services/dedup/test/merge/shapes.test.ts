@@ -218,3 +218,16 @@ test('the top three lose no member while the elected replica is silent, although
   const top = named(stored, 'pod:queue:top3');
   expect(secondsBetween(190, 320).filter((at) => instant(top, at, 'live').length < 3)).toEqual([]);
 });
+
+test.each([
+  ['before it is elected', 211],
+  ['after it is elected', 241],
+])('a member of the top three that the standby lacks ends, although that picks it again %s', async (_, backAt) => {
+  const thirdOf = (replica: string, at: number): string => (replica === 'a' || at >= backAt ? 'a' : 'b');
+  const shows: Loop['shows'] = (replica, at) =>
+    ['x', 'y', thirdOf(replica, at)].map((pod) => ['pod:queue:top3', { pod }, 1]);
+  const loops = [...background(), { every: 3, phases: { a: 1, b: 1 }, hasUp: false, shows }];
+  const { stored } = await play({ seconds: 330, loops, stops: { a: [201, Infinity] } }, 2);
+  const top = named(stored, 'pod:queue:top3');
+  expect(secondsBetween(190, 320).filter((at) => instant(top, at, 'afterwards').length !== 3)).toEqual([]);
+});

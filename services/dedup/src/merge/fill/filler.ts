@@ -1,5 +1,5 @@
 import { LONGEST_INTERVAL_MS, QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
-import { keysOfScrape, type TargetRuns } from '@tandem/remote-write';
+import { keysOfScrape, type TargetRuns, upKeyOf } from '@tandem/remote-write';
 
 import { OVERTAKEN_MS } from '../../order/catch-up.ts';
 import type { OrderKeeper } from '../../order/order-keeper.ts';
@@ -8,7 +8,7 @@ import { keyText, type ReplicaRecord } from '../../replica-record.ts';
 import type { StreamState } from '../stream.ts';
 import { Arrivals } from './arrivals.ts';
 import { fillTargets, type OpenTarget } from './fill-targets.ts';
-import { endOrphans, type ForeignRow, foreignRows } from './orphans.ts';
+import { endOrphans, endResumed, entriesAfter, type ForeignRow, foreignRows } from './orphans.ts';
 import { OutputView } from './output-view.ts';
 import { type ListedRecord, RecentRecords } from './recent-records.ts';
 import { ReturnGate } from './return-gate.ts';
@@ -100,12 +100,13 @@ export class Filler {
   }
 
   /** Fills the targets of a record of the elected replica before that passes. Returns a promise only if some are open. */
-  beforeElected({ keys }: TargetRuns, position: Position): Promise<void> | undefined {
+  beforeElected(entry: ReplicaRecord, { keys }: TargetRuns, position: Position): Promise<void> | undefined {
     this.#noticeSilence(position);
     if (this.#mayHaveRenamed(position.nowMs)) this.#reopenAwaited(keys, position.nowMs);
-    if (this.#ofStandby.size + this.#ofElected.size === 0) return undefined;
+    if (this.#ofStandby.size + this.#ofElected.size + this.#foreign.size === 0) return undefined;
     const pending = keys.flatMap(keysOfScrape).filter((key) => this.#ofStandby.has(key) || this.#ofElected.has(key));
-    return pending.length === 0 ? undefined : this.#fill(pending, position, 'confirmed').then(() => undefined);
+    if (pending.length === 0) return this.#endResumed(keys, position, entry);
+    return this.#fill(pending, position, 'confirmed').then(() => this.#endResumed(keys, position, entry));
   }
 
   gateFor(entry: ReplicaRecord, runs: TargetRuns): ReturnGate {
@@ -253,6 +254,10 @@ export class Filler {
       ? election(this.#isCatchingUp(position.nowMs))
       : undefined;
     const ofElected = take(this.#ofElected, keys, () => afterElection);
+    await this.#endResumed(
+      ofElected.map(({ key }) => key),
+      position,
+    );
     const series = await this.#fillFrom(elected, ofElected, position);
     const ofStandby = take(this.#ofStandby, keys, (key) => this.#ruleOf(key, view, position.nowMs, standing)).filter(
       ({ key, rule }) => rule.reason !== 'end' || this.#orphanFromMs(key, view) !== Infinity,
@@ -296,6 +301,24 @@ export class Filler {
     // A replica that has the target needs an interval to continue it, unless an election has let it do that at once.
     const hasTarget = this.#arrivals.of(series.key) > series.arrivedMs;
     return orphanFromMs(series, Math.max(returnedAtMs, hasTarget ? electedAtMs : -Infinity));
+  }
+
+  /**
+   * Looks only at targets without an `up`, because the results of rules such as `topk` come and go at every evaluation.
+   *
+   * @param arriving the record that is about to pass. Without one, an election is about to add listed records.
+   */
+  #endResumed(keys: readonly number[], position: Position, arriving?: ReplicaRecord): Promise<void> | undefined {
+    const { elected } = this.#state;
+    if (elected === undefined || this.#isCatchingUp(position.nowMs)) return undefined;
+    const view = this.#view();
+    const isOfRule = (key: number): boolean => this.#foreign.has(key) && !view.targets.ups.has(upKeyOf(key));
+    const foreign = [...new Set(keys.filter(isOfRule))].flatMap((key) =>
+      foreignRows(view, key, elected.replica, -Infinity),
+    );
+    if (foreign.length === 0) return undefined;
+    const context = { options: this.#options, view, recent: this.recent, elected, position };
+    return endResumed(context, foreign, arriving === undefined ? entriesAfter(context, foreign) : [arriving]);
   }
 
   #endOrphans(maxSeries: number, position: Position): Promise<void> | undefined {

@@ -1,10 +1,13 @@
 // Ends the series that the elected replica does not continue after a change of replica, or after its own restart.
 import { fetchEntries } from '../../input/fetch-records.ts';
-import { type OutputOptions, type Position, writeMarkers } from '../../output/deduped-output.ts';
+import { walkBody } from '../../output/bodies.ts';
+import { BodySamples } from '../../output/body-samples.ts';
+import { bodyOf, type OutputOptions, type Position, writeMarkers } from '../../output/deduped-output.ts';
 import type { SupplyingReplica } from '../../output/sources.ts';
+import type { ReplicaRecord } from '../../replica-record.ts';
 import type { OutputView } from './output-view.ts';
-import type { ListedRecord, RecentRecords } from './recent-records.ts';
-import { type ForeignSeries, orphanMarkerMs } from './rules.ts';
+import type { ListedRecord, RecentRecords, Run } from './recent-records.ts';
+import { type ForeignSeries, orphanMarkerMs, wasSkipped } from './rules.ts';
 
 export interface ForeignRow extends ForeignSeries {
   readonly row: number;
@@ -27,11 +30,10 @@ export function foreignRows(view: OutputView, key: number, elected: string, sile
     (slowestMs ??= rows.reduce((mostMs, row) => Math.max(mostMs, table.intervalMs(row) || 0), 0)) || NaN;
   return rows.flatMap((row) => {
     const replica = view.replicaOf(row) ?? elected;
-    const isOfElected = replica === elected;
-    if (table.hasEnded(row) || (isOfElected && table.seenMs(row) >= silentAtMs)) return [];
+    if (table.hasEnded(row) || (replica === elected && table.seenMs(row) >= silentAtMs)) return [];
     const isIrregular = table.steadySteps(row) === 0 && !Number.isNaN(table.intervalMs(row));
     const intervalMs = isIrregular ? NaN : view.intervalMs(row, key) || ofTargetMs();
-    return { row, key, replica, isOfElected, lastMs: table.lastMs(row), arrivedMs: table.seenMs(row), intervalMs };
+    return { row, key, replica, lastMs: table.lastMs(row), arrivedMs: table.seenMs(row), intervalMs };
   });
 }
 
@@ -46,14 +48,10 @@ export interface OrphanContext {
 /** Writes a stale marker for each orphan. Its labels come from the record of its last sample, if that is still listed. */
 export async function endOrphans(context: OrphanContext, orphans: readonly ForeignRow[]): Promise<void> {
   const { options, view, recent, elected, position } = context;
-  const scrapesByKey = recent.runsOf(elected.replica, oldestByKey(orphans));
-  const markers = new Map<number, number>();
-  for (const [key, ofTarget] of Map.groupBy(orphans, (orphan) => orphan.key)) {
-    const runs = scrapesByKey.get(key) ?? [];
-    const scrapesMs = runs.filter((run) => run.oldestMs === run.newestMs).map(({ newestMs }) => newestMs);
-    scrapesMs.sort((a, b) => a - b);
-    for (const orphan of ofTarget) markers.set(orphan.row, orphanMarkerMs(orphan, scrapesMs));
-  }
+  const scrapesByKey = scrapesOf(context, orphans);
+  const markers = new Map(
+    orphans.map((orphan) => [orphan.row, orphanMarkerMs(orphan, scrapesByKey.get(orphan.key) ?? [])]),
+  );
   const markerOf = (high: number, low: number): number | undefined => {
     const row = view.table.find(high, low);
     const timestampMs = markers.get(row);
@@ -63,6 +61,53 @@ export async function endOrphans(context: OrphanContext, orphans: readonly Forei
   for await (const entry of fetchEntries(options, recordsOf(recent, orphans))) {
     writeMarkers(options, position, entry, elected, markerOf);
   }
+}
+
+/**
+ * Ends the orphans that the elected replica is about to resume.
+ *
+ * @param entries its records that are about to come out
+ */
+export async function endResumed(
+  context: OrphanContext,
+  foreign: readonly ForeignRow[],
+  entries: AsyncIterable<ReplicaRecord> | Iterable<ReplicaRecord>,
+): Promise<void> {
+  const { options, view } = context;
+  const nextByRow = new Map(foreign.map(({ row }) => [row, Infinity]));
+  const samples = new BodySamples();
+  for await (const entry of entries) {
+    if (!walkBody(bodyOf(options, entry), options.settings, samples.clear()).ok) continue;
+    for (let position = 0; position < samples.length; position++) {
+      const row = view.table.find(samples.high(position), samples.low(position));
+      const timestampMs = samples.timestampMs(position);
+      const nextMs = nextByRow.get(row) ?? -Infinity;
+      if (timestampMs < nextMs && timestampMs > view.table.lastMs(row)) nextByRow.set(row, timestampMs);
+    }
+  }
+  const scrapesByKey = scrapesOf(context, foreign);
+  const skipped = foreign.filter((series) => {
+    const nextMs = nextByRow.get(series.row) ?? Infinity;
+    return nextMs !== Infinity && wasSkipped(series, nextMs, scrapesByKey.get(series.key) ?? []);
+  });
+  await endOrphans(context, skipped);
+}
+
+/** Reads the elected replica's listed records that have the targets of some series, from their last samples on. */
+export function entriesAfter(context: OrphanContext, series: readonly ForeignRow[]): AsyncIterable<ReplicaRecord> {
+  const runs = [...context.recent.runsOf(context.elected.replica, oldestByKey(series)).values()].flat();
+  return fetchEntries(context.options, [...new Set(runs.map(({ record }) => record))]);
+}
+
+/** Returns the timestamps of the elected replica's scrapes since some series' last samples, ascending, by target. */
+function scrapesOf(
+  { recent, elected }: OrphanContext,
+  series: readonly ForeignRow[],
+): ReadonlyMap<number, readonly number[]> {
+  const timesOf = (runs: readonly Run[]): readonly number[] =>
+    runs.flatMap(({ oldestMs, newestMs }) => (oldestMs === newestMs ? newestMs : [])).sort((a, b) => a - b);
+  const runsByKey = recent.runsOf(elected.replica, oldestByKey(series));
+  return new Map(runsByKey.entries().map(([key, runs]) => [key, timesOf(runs)]));
 }
 
 function oldestByKey(orphans: readonly ForeignRow[]): ReadonlyMap<number, number> {

@@ -11,6 +11,7 @@ import type { ReplicaRecord } from '../../replica-record.ts';
 import type { OfferedSample, OfferedSeries, OfferedTarget } from './offered.ts';
 import type { OutputView } from './output-view.ts';
 import type { ListedRecord, RecentRecords, Run } from './recent-records.ts';
+import { NEXT_INTERVALS } from './rules.ts';
 
 /** The runs of a target that are to be read, and its series in the output. */
 export interface WantedTarget {
@@ -144,9 +145,15 @@ function describe(
   for (const one of series) one.intervalMs ||= slowestMs;
   const ofOthers = rows.filter((row) => view.replicaOf(row) !== standby.replica);
   const othersMs = ofOthers.reduce((newestMs, row) => Math.max(newestMs, table.lastMs(row)), -Infinity);
-  const isLacking = (row: number): boolean =>
-    (byId.get(row)?.samples.at(-1)?.timestampMs ?? -Infinity) <= view.valueMs(row);
-  const own = rows.filter((row) => view.replicaOf(row) === standby.replica && !table.hasEnded(row));
+  const isOfRule = !view.targets.ups.has(upKeyOf(key));
+  const isLacking = (row: number): boolean => {
+    const valueMs = view.valueMs(row);
+    const { samples = [], intervalMs = NaN } = byId.get(row) ?? {};
+    const nextMs = samples.find(({ timestampMs }) => timestampMs > valueMs)?.timestampMs;
+    return nextMs === undefined || (isOfRule && nextMs > valueMs + NEXT_INTERVALS * intervalMs);
+  };
+  const isCurrent = (row: number): boolean => !table.hasEnded(row) || table.lastMs(row) > othersMs;
+  const own = rows.filter((row) => view.replicaOf(row) === standby.replica && isCurrent(row));
   const suppliedMs = own.reduce((oldestMs, row) => Math.min(oldestMs, table.lastMs(row)), Infinity);
   // The series that the standby has left behind will end at its first scrape, so its own may begin there.
   const leavesSome = own.length > 0 && ofOthers.some((row) => !table.hasEnded(row));
@@ -163,7 +170,10 @@ function describe(
 
 /** In a cluster's first minutes, only the standby's own samples may show an interval. Returns `NaN` if they do not. */
 function shortestDistanceMs(samples: readonly OfferedSample[]): number {
-  const timesMs = samples.filter(({ isStale }) => !isStale).map(({ timestampMs }) => timestampMs);
-  const distancesMs = timesMs.map((timeMs, at) => timeMs - (timesMs[at - 1] ?? timeMs)).filter((ms) => ms > 0);
+  const distancesMs = samples.flatMap((sample, at) => {
+    const before = samples[at - 1];
+    const isStep = before?.isStale === false && !sample.isStale && sample.timestampMs > before.timestampMs;
+    return isStep ? sample.timestampMs - before.timestampMs : [];
+  });
   return distancesMs.length === 0 ? NaN : distancesMs.reduce((leastMs, ms) => Math.min(leastMs, ms));
 }

@@ -39,6 +39,8 @@ export interface Rule {
 
 /** Two samples that are this many intervals apart follow each other, whatever their jitter. */
 export const NEXT_INTERVALS = 1.55;
+/** Two results of one rule group are at least this many intervals apart. Nearer ones are of different groups. */
+const NEARLY = 0.9;
 /** A sender that is not held up sends all that it has scraped within two batch deadlines. */
 const SILENCE_MS = 10_000;
 
@@ -157,7 +159,6 @@ export function end(isRemoved: boolean): Rule {
 
 /** A running series whose newest sample is another replica's, or from before a silence. Times are Unix ms. */
 export interface ForeignSeries {
-  readonly isOfElected: boolean;
   readonly lastMs: number;
   readonly arrivedMs: number;
   /** This is `NaN` if its samples keep no interval. */
@@ -181,8 +182,18 @@ export function orphanFromMs({ lastMs, arrivedMs, intervalMs }: ForeignSeries, r
  *
  * @param scrapesMs the timestamps of the elected replica's scrapes of that target, ascending
  */
-export function orphanMarkerMs(series: ForeignSeries, scrapesMs: readonly number[]): number {
-  const { lastMs, intervalMs, isOfElected } = series;
-  const untilMs = isOfElected ? Infinity : lastMs + NEXT_INTERVALS * intervalMs;
-  return scrapesMs.find((ms) => ms >= lastMs + intervalMs / 2 && ms <= untilMs) ?? Math.round(lastMs + intervalMs);
+export function orphanMarkerMs({ lastMs, intervalMs }: ForeignSeries, scrapesMs: readonly number[]): number {
+  return scrapesMs.find((ms) => ms >= lastMs + intervalMs / 2) ?? Math.round(lastMs + intervalMs);
+}
+
+/**
+ * Checks whether a replica has gone on with the other results of a rule while it lacked a series that it now resumes.
+ * That orphan cannot wait for its marker, because no store takes one behind a newer sample.
+ *
+ * @param scrapesMs the timestamps of that replica's results
+ */
+export function wasSkipped(series: ForeignSeries, nextMs: number, scrapesMs: readonly number[]): boolean {
+  const { lastMs, intervalMs } = series;
+  if (orphanFromMs(series, -Infinity) === Infinity) return false;
+  return scrapesMs.some((ms) => ms >= lastMs + intervalMs / 2 && ms <= nextMs - NEARLY * intervalMs);
 }

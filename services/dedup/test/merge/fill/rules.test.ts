@@ -13,6 +13,7 @@ import {
   orphanMarkerMs,
   SILENCE,
   silentFromMs,
+  wasSkipped,
 } from '../../../src/merge/fill/rules.ts';
 
 const RUNNING: LastSample = { timestampMs: 100_000, isStale: false, value: 1, valueMs: 100_000, isOfStandby: false };
@@ -119,7 +120,7 @@ describe('End', () => {
 });
 
 describe('Orphan', () => {
-  const series = { isOfElected: false, lastMs: 100_000, arrivedMs: 103_000, intervalMs: 15_000 };
+  const series = { lastMs: 100_000, arrivedMs: 103_000, intervalMs: 15_000 };
 
   test.each([
     ['two intervals after the last sample', series, -Infinity, 130],
@@ -132,14 +133,20 @@ describe('Orphan', () => {
 
   test.each([
     ['the scrape that continues its target', [104, 119, 134], 119],
-    ['one interval on if its target has a hole', [104, 134], 115],
+    ['the scrape after a hole, until which the others stand too', [104, 134], 134],
     ['one interval on if its whole target is gone', [], 115],
   ])('ends at %s', (_, scrapes, expected) => {
     const scrapesMs = scrapes.map((at) => 1000 * at);
     expect(orphanMarkerMs(series, scrapesMs) / 1000).toBe(expected);
   });
 
-  test('of the elected replica itself stands until its first scrape after the restart', () => {
-    expect(orphanMarkerMs({ ...series, isOfElected: true }, [100_000, 145_000, 160_000])).toBe(145_000);
+  test.each([
+    ['was skipped if the others have a result in between', 130, [115], true],
+    ['was not if they have the same hole', 130, [], false],
+    ['was not if only another group has recorded that name just before', 130, [127], false],
+    ['was not if it goes on at once', 115, [115], false],
+  ])('that is resumed %s', (_, nextAt, results, expected) => {
+    const resultsMs = results.map((at) => 1000 * at);
+    expect(wasSkipped(series, 1000 * nextAt, resultsMs)).toBe(expected);
   });
 });
