@@ -131,6 +131,8 @@ export class ChaosRun {
       // Dedup may still hand on a standby's last samples, which the target would get after the log was read.
       await settleAll(this.fleet.of('dedup').map((member) => member.stop()));
       if (this.fleet.of('rollup').length > 0) await this.#rolledUp(log);
+      // So may rollup with an evaluation that is ahead of the watermark.
+      await settleAll(this.fleet.of('rollup').map((member) => member.stop()));
       const contents = await readContents(log, this.backend.prefix);
       await this.#arrived(contents);
       await this.fleet.stop();
