@@ -50,7 +50,7 @@ describe('tandem up with an alertmanager.yml', () => {
     ['GET', '/', 200],
     ['GET', '/-/healthy', 200],
     ['GET', '/-/ready', 200],
-    ['GET', '/federate', 404],
+    ['GET', '/federate', 200],
   ])('serves %s %s on the shared address', async (method, where, status) => {
     const response = await fetch(tandem.url + where, { method });
     await response.arrayBuffer();

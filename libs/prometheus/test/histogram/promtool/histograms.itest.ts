@@ -90,6 +90,11 @@ const EXPRESSIONS: Readonly<Record<string, (gauge: Series, counter: Series) => R
   'irate(c[6m])': (_, counter) => perSecond(histogramIncrease(counter.slice(-2), true), 60),
 };
 
+/** For a fraction, Prometheus 3.15 lets any custom bucket around 0 start there. 3.17 and Tandem do so only for the first. */
+function differsByVersion(expression: string, { customBounds }: FloatHistogram): boolean {
+  return expression.startsWith('histogram_fraction') && customBounds.some((bound) => bound <= 0);
+}
+
 /** Indexes the results by their `case` label. */
 function readCases(text: string): Map<number, FloatHistogram | number> {
   const results = new Map<number, FloatHistogram | number>();
@@ -147,6 +152,7 @@ describe('native histograms match promtool', () => {
   test.each(Object.entries(EXPRESSIONS))('%s', (expression, evaluate) => {
     const theirs = readCases(answers.get(expression) ?? '');
     const different = gauges.flatMap((gauge, name) => {
+      if (differsByVersion(expression, last(gauge))) return [];
       const marked = gauge.map((histogram) => ({ ...histogram, resetHint: 'gauge' as const }));
       const ours = evaluate(marked, counters[name] ?? []);
       return areClose(ours, theirs.get(name)) ? [] : [{ name, ours, theirs: theirs.get(name) }];
