@@ -2,12 +2,12 @@
 // for each kind of target and rule in play/shapes.ts.
 
 import { describe, expect, test } from '@jest/globals';
-import { Random, testSeed } from '@tandem/testing';
+import { Random, testRuns, testSeed } from '@tandem/testing';
 
 import { NO_HANDOVERS, play, type Played, type Stored } from '../play/play.ts';
 import { instant, named, secondsBetween, widestGap } from '../play/queries.ts';
 import type { Line, Loop, Pair } from '../play/senders.ts';
-import { background, LASTING } from '../play/shapes.ts';
+import { background, LASTING, phasesOf } from '../play/shapes.ts';
 
 type Fault = (loops: readonly Loop[], from: number) => Omit<Pair, 'seconds'>;
 
@@ -231,3 +231,20 @@ test.each([
   const top = named(stored, 'pod:queue:top3');
   expect(secondsBetween(190, 320).filter((at) => instant(top, at, 'afterwards').length !== 3)).toEqual([]);
 });
+
+test.each(Array.from({ length: testRuns(10) }, (_, n) => 1000 * testSeed() + n))(
+  'the top three are three throughout a failover, although each evaluation picks others (seed %i)',
+  async (seed) => {
+    const random = new Random(seed);
+    const pods = Array.from({ length: 10 }, (_, pod) => `${pod}`);
+    const shows: Loop['shows'] = () =>
+      random
+        .shuffled(pods)
+        .slice(0, 3)
+        .map((pod) => ['pod:queue:top3', { pod }, 1]);
+    const loops = [...background(), { every: 3, phases: phasesOf(random, 3), hasUp: false, shows }];
+    const { stored } = await play({ seconds: 260, loops, stops: { a: [random.between(150, 165), Infinity] } });
+    const top = named(stored, 'pod:queue:top3');
+    expect(secondsBetween(140, 250).filter((at) => instant(top, at, 'afterwards').length !== 3)).toEqual([]);
+  },
+);

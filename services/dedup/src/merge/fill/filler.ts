@@ -1,5 +1,5 @@
 import { LONGEST_INTERVAL_MS, QUEUES_APART_MS, SLOWEST_SCRAPE_MS } from '@tandem/prometheus/series';
-import { keysOfScrape, type TargetRuns, upKeyOf } from '@tandem/remote-write';
+import { keysOfScrape, type TargetRuns } from '@tandem/remote-write';
 
 import { OVERTAKEN_MS } from '../../order/catch-up.ts';
 import type { OrderKeeper } from '../../order/order-keeper.ts';
@@ -312,7 +312,7 @@ export class Filler {
     const { elected } = this.#state;
     if (elected === undefined || this.#isCatchingUp(position.nowMs)) return undefined;
     const view = this.#view();
-    const isOfRule = (key: number): boolean => this.#foreign.has(key) && !view.targets.ups.has(upKeyOf(key));
+    const isOfRule = (key: number): boolean => this.#foreign.has(key) && view.isOfRule(key);
     const foreign = [...new Set(keys.filter(isOfRule))].flatMap((key) =>
       foreignRows(view, key, elected.replica, -Infinity),
     );

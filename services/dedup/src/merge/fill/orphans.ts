@@ -7,7 +7,7 @@ import type { SupplyingReplica } from '../../output/sources.ts';
 import type { ReplicaRecord } from '../../replica-record.ts';
 import type { OutputView } from './output-view.ts';
 import type { ListedRecord, RecentRecords, Run } from './recent-records.ts';
-import { type ForeignSeries, orphanMarkerMs, wasSkipped } from './rules.ts';
+import { type ForeignSeries, orphanFromMs, orphanMarkerMs, wasSkipped } from './rules.ts';
 
 export interface ForeignRow extends ForeignSeries {
   readonly row: number;
@@ -24,10 +24,9 @@ export interface ForeignRow extends ForeignSeries {
 export function foreignRows(view: OutputView, key: number, elected: string, silentAtMs: number): readonly ForeignRow[] {
   const { table } = view;
   const rows = view.targets.rowsOf(key);
-  let slowestMs: number | undefined;
+  let besideMs: number | undefined;
   // A series with a single sample and no `up`, such as a new result of `topk`, has the interval of those beside it.
-  const ofTargetMs = (): number =>
-    (slowestMs ??= rows.reduce((mostMs, row) => Math.max(mostMs, table.intervalMs(row) || 0), 0)) || NaN;
+  const ofTargetMs = (): number => (besideMs ??= view.targetIntervalMs(key));
   return rows.flatMap((row) => {
     const replica = view.replicaOf(row) ?? elected;
     if (table.hasEnded(row) || (replica === elected && table.seenMs(row) >= silentAtMs)) return [];
@@ -64,7 +63,7 @@ export async function endOrphans(context: OrphanContext, orphans: readonly Forei
 }
 
 /**
- * Ends the orphans that the elected replica is about to resume.
+ * Ends the orphans that the elected replica is about to resume, because no store takes a marker behind a newer sample.
  *
  * @param entries its records that are about to come out
  */
@@ -74,21 +73,24 @@ export async function endResumed(
   entries: AsyncIterable<ReplicaRecord> | Iterable<ReplicaRecord>,
 ): Promise<void> {
   const { options, view } = context;
-  const nextByRow = new Map(foreign.map(({ row }) => [row, Infinity]));
+  const byRow = new Map(foreign.map((series) => [series.row, series]));
+  const nextByRow = new Map<number, number>();
   const samples = new BodySamples();
   for await (const entry of entries) {
     if (!walkBody(bodyOf(options, entry), options.settings, samples.clear()).ok) continue;
     for (let position = 0; position < samples.length; position++) {
       const row = view.table.find(samples.high(position), samples.low(position));
       const timestampMs = samples.timestampMs(position);
-      const nextMs = nextByRow.get(row) ?? -Infinity;
-      if (timestampMs < nextMs && timestampMs > view.table.lastMs(row)) nextByRow.set(row, timestampMs);
+      const { lastMs = Infinity, intervalMs = 0 } = byRow.get(row) ?? {};
+      if (timestampMs < lastMs + intervalMs / 2) continue;
+      nextByRow.set(row, Math.min(timestampMs, nextByRow.get(row) ?? Infinity));
     }
   }
   const scrapesByKey = scrapesOf(context, foreign);
   const skipped = foreign.filter((series) => {
     const nextMs = nextByRow.get(series.row) ?? Infinity;
-    return nextMs !== Infinity && wasSkipped(series, nextMs, scrapesByKey.get(series.key) ?? []);
+    const mayEnd = nextMs !== Infinity && orphanFromMs(series, -Infinity) !== Infinity;
+    return mayEnd && wasSkipped(series, nextMs, scrapesByKey.get(series.key) ?? []);
   });
   await endOrphans(context, skipped);
 }

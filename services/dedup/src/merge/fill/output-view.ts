@@ -49,6 +49,11 @@ export class OutputView {
     return table.hasEnded(row) ? (table.timestampsOf(row)[1] ?? -Infinity) : table.lastMs(row);
   }
 
+  /** Checks whether a target has no `up`. That is nearly always the result of a rule. */
+  isOfRule(key: number): boolean {
+    return !this.targets.ups.has(upKeyOf(key));
+  }
+
   /** Returns the interval of a target's `up`, or `NaN`. */
   upIntervalMs(key: number): number {
     const row = this.targets.ups.get(upKeyOf(key))?.firstRow ?? -1;
@@ -73,6 +78,18 @@ export class OutputView {
     const hasSeveralScrapes = upRow >= 0 && this.targets.rowAfter(upRow) >= 0;
     if (hasSeveralScrapes && row >= 0 && this.table.steadySteps(row) > 1) return ownMs;
     return Math.max(ownMs || 0, this.upIntervalMs(key) || 0) || NaN;
+  }
+
+  /**
+   * Returns the longest interval among a target's series, or `NaN`. If none has lasted, as with `topk`, the distance from
+   * a last value to its marker shows it.
+   */
+  targetIntervalMs(key: number): number {
+    const { table } = this;
+    const rows = this.targets.rowsOf(key);
+    const longest = (of: (row: number) => number): number =>
+      rows.reduce((mostMs, row) => (Number.isFinite(of(row)) ? Math.max(mostMs, of(row)) : mostMs), 0);
+    return longest((row) => table.intervalMs(row)) || longest((row) => table.lastMs(row) - this.valueMs(row)) || NaN;
   }
 
   healthOf(key: number, elected: string): Health {

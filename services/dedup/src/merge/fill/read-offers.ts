@@ -11,7 +11,7 @@ import type { ReplicaRecord } from '../../replica-record.ts';
 import type { OfferedSample, OfferedSeries, OfferedTarget } from './offered.ts';
 import type { OutputView } from './output-view.ts';
 import type { ListedRecord, RecentRecords, Run } from './recent-records.ts';
-import { NEXT_INTERVALS } from './rules.ts';
+import { wasSkipped } from './rules.ts';
 
 /** The runs of a target that are to be read, and its series in the output. */
 export interface WantedTarget {
@@ -136,28 +136,32 @@ function describe(
   byId: SeriesById,
 ): Omit<OfferedTarget, 'scrapesMs'> {
   const { table } = view;
-  const series = [...byId.values()];
-  for (const one of series) {
+  const all = [...byId.values()];
+  for (const one of all) {
     one.samples.sort((a, b) => a.timestampMs - b.timestampMs);
     one.intervalMs ||= shortestDistanceMs(one.samples);
   }
-  const slowestMs = series.reduce((mostMs, { intervalMs }) => Math.max(mostMs, intervalMs || 0), 0) || NaN;
-  for (const one of series) one.intervalMs ||= slowestMs;
+  const isOfRule = view.isOfRule(key);
+  const slowestMs = all.reduce((mostMs, { intervalMs }) => Math.max(mostMs, intervalMs || 0), 0);
+  const usualMs = slowestMs || (isOfRule ? view.targetIntervalMs(key) : NaN);
+  for (const one of all) one.intervalMs ||= usualMs;
+  if (isOfRule) for (const one of all) dropEarlyEnd(one);
+  // A result that the standby has skipped is an orphan, which has to end before it goes on.
+  const skipped = new Set(isOfRule ? skippedOf(all) : []);
+  const series = all.filter((one) => !skipped.has(one));
   const ofOthers = rows.filter((row) => view.replicaOf(row) !== standby.replica);
   const othersMs = ofOthers.reduce((newestMs, row) => Math.max(newestMs, table.lastMs(row)), -Infinity);
-  const isOfRule = !view.targets.ups.has(upKeyOf(key));
   const isLacking = (row: number): boolean => {
-    const valueMs = view.valueMs(row);
-    const { samples = [], intervalMs = NaN } = byId.get(row) ?? {};
-    const nextMs = samples.find(({ timestampMs }) => timestampMs > valueMs)?.timestampMs;
-    return nextMs === undefined || (isOfRule && nextMs > valueMs + NEXT_INTERVALS * intervalMs);
+    const one = byId.get(row);
+    if (one === undefined || skipped.has(one)) return true;
+    return (one.samples.at(-1)?.timestampMs ?? -Infinity) <= view.valueMs(row);
   };
   const isCurrent = (row: number): boolean => !table.hasEnded(row) || table.lastMs(row) > othersMs;
   const own = rows.filter((row) => view.replicaOf(row) === standby.replica && isCurrent(row));
   const suppliedMs = own.reduce((oldestMs, row) => Math.min(oldestMs, table.lastMs(row)), Infinity);
   // The series that the standby has left behind will end at its first scrape, so its own may begin there.
-  const leavesSome = own.length > 0 && ofOthers.some((row) => !table.hasEnded(row));
-  const fastestMs = series.reduce((leastMs, { intervalMs }) => Math.min(leastMs, intervalMs || Infinity), Infinity);
+  const leavesSome = (isOfRule || own.length > 0) && ofOthers.some((row) => !table.hasEnded(row));
+  const fastestMs = all.reduce((leastMs, { intervalMs }) => Math.min(leastMs, intervalMs || Infinity), Infinity);
   const firstMs = leavesSome ? Math.min(suppliedMs, othersMs + fastestMs / 2) : suppliedMs;
   return {
     series,
@@ -166,6 +170,27 @@ function describe(
     isIncomplete: ofOthers.some((row) => (!table.hasEnded(row) || table.lastMs(row) === othersMs) && isLacking(row)),
     suppliedMs: rows.length === 0 ? standby.leftAtMs : firstMs,
   };
+}
+
+/**
+ * The gate takes no value within half an interval of another replica's. A marker of that evaluation would change the
+ * results of `topk` before the rest of them, so the series counts as an orphan instead.
+ */
+function dropEarlyEnd({ last, samples, intervalMs }: OpenSeries): void {
+  if (last === undefined || last.isStale || last.isOfStandby) return;
+  const isEarly = ({ timestampMs, isStale }: OfferedSample): boolean =>
+    isStale && timestampMs > last.timestampMs && timestampMs < last.timestampMs + intervalMs / 2;
+  const at = samples.findIndex(isEarly);
+  if (at >= 0) samples.splice(at, 1);
+}
+
+function skippedOf(series: readonly OfferedSeries[]): readonly OfferedSeries[] {
+  const evaluationsMs = [...new Set(series.flatMap(({ samples }) => samples.map(({ timestampMs }) => timestampMs)))];
+  return series.filter(({ last, samples, intervalMs }) => {
+    if (last === undefined || last.isStale || last.isOfStandby) return false;
+    const next = samples.find(({ timestampMs }) => timestampMs >= last.timestampMs + intervalMs / 2);
+    return next !== undefined && wasSkipped({ lastMs: last.timestampMs, intervalMs }, next.timestampMs, evaluationsMs);
+  });
 }
 
 /** In a cluster's first minutes, only the standby's own samples may show an interval. Returns `NaN` if they do not. */

@@ -39,8 +39,8 @@ export interface Rule {
 
 /** Two samples that are this many intervals apart follow each other, whatever their jitter. */
 export const NEXT_INTERVALS = 1.55;
-/** Two results of one rule group are at least this many intervals apart. Nearer ones are of different groups. */
-const NEARLY = 0.9;
+/** The evaluations of one rule group are a whole number of intervals apart, to within this. */
+const EVALUATION_JITTER_MS = 200;
 /** A sender that is not held up sends all that it has scraped within two batch deadlines. */
 const SILENCE_MS = 10_000;
 
@@ -187,13 +187,19 @@ export function orphanMarkerMs({ lastMs, intervalMs }: ForeignSeries, scrapesMs:
 }
 
 /**
- * Checks whether a replica has gone on with the other results of a rule while it lacked a series that it now resumes.
- * That orphan cannot wait for its marker, because no store takes one behind a newer sample.
+ * Checks whether a replica has evaluated a rule without a series that it has again at `nextMs`. Other groups may record
+ * the same name, so only an evaluation whole intervals earlier counts.
  *
- * @param scrapesMs the timestamps of that replica's results
+ * @param evaluationsMs the timestamps of that replica's results
  */
-export function wasSkipped(series: ForeignSeries, nextMs: number, scrapesMs: readonly number[]): boolean {
-  const { lastMs, intervalMs } = series;
-  if (orphanFromMs(series, -Infinity) === Infinity) return false;
-  return scrapesMs.some((ms) => ms >= lastMs + intervalMs / 2 && ms <= nextMs - NEARLY * intervalMs);
+export function wasSkipped(
+  { lastMs, intervalMs }: Pick<ForeignSeries, 'lastMs' | 'intervalMs'>,
+  nextMs: number,
+  evaluationsMs: readonly number[],
+): boolean {
+  return evaluationsMs.some((ms) => {
+    const intervals = Math.round((nextMs - ms) / intervalMs);
+    const isOfGroup = Math.abs(nextMs - ms - intervals * intervalMs) <= EVALUATION_JITTER_MS;
+    return isOfGroup && intervals > 0 && ms >= lastMs + intervalMs / 2;
+  });
 }
