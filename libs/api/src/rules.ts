@@ -22,7 +22,7 @@ export const RULE_HEALTH: Readonly<Record<RuleState, Health>> = {
 
 export interface RuleRow {
   readonly id: string;
-  /** Empty for the outputs of stream aggregations. */
+  /** The rule's name. A stream aggregation has none, so its rows have an empty one. */
   readonly name: string;
   readonly expression: string;
   readonly labels: LabelPairs;

@@ -149,7 +149,7 @@ describeWith('a global Prometheus that scrapes Tandem without any setting', () =
 
     const [ours, theirs] = await Promise.all([samplesAt(ofTandem), samplesAt(ofWorker)]);
     expect(new Set(ours.map(({ series }) => series))).toEqual(new Set(theirs.map(({ series }) => series)));
-    // The dead replica's disk has all that it has sent.
+    // The killed replica starts again, so that the test can query its own storage for the samples that it has sent.
     await tandem.process.kill();
     await dying.process.restart();
     const scraped = new Set([...(await samplesAt(dying)), ...(await samplesAt(worker))].map(({ text }) => text));

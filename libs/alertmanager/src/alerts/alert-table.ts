@@ -149,7 +149,8 @@ export class AlertTable {
 
   /**
    * Merges a pending alert with the log in the order of their posts. It counts as read back once the log holds the same
-   * state, whichever instance wrote it. An old record does not show that, because its end may follow in the log.
+   * state, whichever instance wrote it. A record that was posted long before the pending alert does not count,
+   * because a later record may resolve the alert.
    */
   #updatePending(fingerprint: string, logged: Alert, record: Alert, appendedAtMs: number): void {
     const posted = this.pending(fingerprint);

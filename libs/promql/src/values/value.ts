@@ -57,7 +57,7 @@ export function quantileOf(phi: number, ascending: ArrayLike<number>): number {
   const weight = rank - lower;
   const below = ascending[lower] ?? NaN;
   const above = ascending[upper] ?? NaN;
-  // An infinite neighbour times a weight of 0 would be NaN.
+  // If `weight` is 0 and `above` is infinite, their product is NaN, so `below` is returned as it is.
   return weight === 0 || Object.is(below, above) ? below : below * (1 - weight) + above * weight;
 }
 

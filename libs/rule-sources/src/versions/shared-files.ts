@@ -23,8 +23,9 @@ export interface SharedFilesOptions extends FilesAccess {
 interface OwnFiles {
   readonly version: FilesVersion;
   /**
-   * An `unsent` version has yet to be put in force. That of a start is `starting`, and then `waiting` if it would take
-   * rules from another instance. A `stand-in` is the last good copy of files that were refused, and gives way to any
+   * A version is `unsent` until this instance has put it in force. The version that it reads at its start is `starting`,
+   * and becomes `waiting` if it would take rules from another instance.
+   * A `stand-in` is the last good copy of files that were refused, and gives way to any
    * version in the log.
    */
   readonly state: 'starting' | 'waiting' | 'unsent' | 'sent' | 'stand-in';

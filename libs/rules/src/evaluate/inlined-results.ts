@@ -14,8 +14,8 @@ interface Last {
 }
 
 /**
- * Keeps the last results of inlined rules. A rule that fails records nothing, not even stale markers, so its readers
- * find those results until they are five minutes old, and then none.
+ * Keeps the last results of inlined rules. A rule that fails records nothing, not even stale markers. The rules that
+ * read it therefore get its last results for five minutes, and no series after that.
  */
 export class InlinedResults {
   readonly #last = new Map<string, Last>();

@@ -11,7 +11,7 @@ export interface Match {
 
 /** A selector whose series a tenant keeps. */
 export interface Followed extends Match {
-  /** The number of the first reading of the log that has it from its start. Its series are whole once that has loaded. */
+  /** The number of the first `LogReading` that began with this selector. A scrape waits until that one has loaded. */
   readonly reading: number;
   /** When a scrape last had it, Unix ms. */
   askedAtMs: number;

@@ -21,7 +21,10 @@ const FIRST_SERIES = 50;
 const MAX_AT_ONCE = 2;
 const COMMENT = '#'.codePointAt(0);
 
-/** Shows what `/federate` serves by calling its handler. A process without rollup reads the log for its previews. */
+/**
+ * Gives the console a preview of `/federate` by calling that route's handler. If this process runs no rollup, it reads
+ * the series from the log itself.
+ */
 export class FederationPreviews {
   readonly #context: RulesContext;
   readonly #rules: { configured: FederationOptions['rules']['configured'] } = { configured: [] };
